@@ -166,10 +166,10 @@ def test_a_locked_database_is_told(tmp_path: Path) -> None:
     commands = ("console", "migrate")
     databases = [Database(f"sqlite:///{tmp_path / command}.db") for command in commands]
     for database in databases:
-        upgrade(database, "0001")
+        upgrade(database, "0028")
     with ThreadPoolExecutor() as both:  # Each waits for the other program as long as it can.
         assert len(list(both.map(run, commands))) == len(commands)
-    assert [database.version() for database in databases] == ["0001", "0001"]
+    assert [database.version() for database in databases] == ["0028", "0028"]
 
 
 def not_almighty() -> None:

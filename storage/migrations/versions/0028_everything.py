@@ -1,4 +1,7 @@
-"""Everything as it is at the beginning."""
+"""Everything.
+
+Version 0028, after .
+"""
 
 from __future__ import annotations
 
@@ -7,7 +10,7 @@ from alembic import op
 
 from storage.db.base import UtcDateTime
 
-revision = "0001"
+revision = "0028"
 down_revision = None
 branch_labels = None
 depends_on = None
@@ -23,7 +26,9 @@ def upgrade() -> None:
         sa.Column("at", UtcDateTime(), nullable=False),
         sa.PrimaryKeyConstraint("key", name=op.f("pk_draft")),
     )
-    op.create_index(op.f("ix_draft_at"), "draft", ["at"], unique=False)
+    with op.batch_alter_table("draft", schema=None) as batch_op:
+        batch_op.create_index(batch_op.f("ix_draft_at"), ["at"], unique=False)
+
     op.create_table(
         "erased",
         sa.Column("mark", sa.String(), nullable=False),
@@ -45,11 +50,16 @@ def upgrade() -> None:
         sa.Column("address", sa.String(), nullable=False),
         sa.Column("public_from", UtcDateTime(), nullable=True),
         sa.Column("reminders", sa.String(), nullable=False),
+        sa.Column("speakers", sa.String(), server_default="fair", nullable=False),
         sa.Column("zone", sa.String(), nullable=False),
         sa.Column("language", sa.String(), nullable=False),
         sa.Column("stage", sa.String(), nullable=False),
+        sa.Column("follows", sa.String(), server_default="", nullable=False),
+        sa.Column("kept_in", sa.String(), server_default="", nullable=False),
+        sa.Column("look_at", UtcDateTime(), nullable=True),
         sa.Column("joining", sa.String(), nullable=False),
         sa.Column("created_at", UtcDateTime(), nullable=False),
+        sa.Column("crowd_until", UtcDateTime(), nullable=True),
         sa.Column("seq", sa.Integer(), nullable=False),
         sa.Column("hash", sa.String(), nullable=False),
         sa.Column("last_at", UtcDateTime(), nullable=False),
@@ -57,8 +67,33 @@ def upgrade() -> None:
         sa.UniqueConstraint("key", name=op.f("uq_group_key")),
         sqlite_autoincrement=True,
     )
-    op.create_index(op.f("ix_group_address"), "group", ["address"], unique=False)
-    op.create_index(op.f("ix_group_folded"), "group", ["folded"], unique=False)
+    with op.batch_alter_table("group", schema=None) as batch_op:
+        batch_op.create_index(batch_op.f("ix_group_address"), ["address"], unique=False)
+        batch_op.create_index(batch_op.f("ix_group_folded"), ["folded"], unique=False)
+        batch_op.create_index(batch_op.f("ix_group_look_at"), ["look_at"], unique=False)
+        batch_op.create_index(
+            "ix_group_public",
+            ["folded", "id"],
+            unique=False,
+            sqlite_where=sa.text("public_from IS NOT NULL"),
+            postgresql_where=sa.text("public_from IS NOT NULL"),
+        )
+
+    op.create_table(
+        "letter",
+        sa.Column("mark", sa.String(), nullable=False),
+        sa.Column("account", sa.String(), nullable=False),
+        sa.Column("polls", sa.Text(), nullable=False),
+        sa.Column("stop", sa.String(), nullable=False),
+        sa.Column("subject", sa.String(), server_default="", nullable=False),
+        sa.Column("sent_at", UtcDateTime(), nullable=False),
+        sa.Column("until", UtcDateTime(), nullable=False),
+        sa.PrimaryKeyConstraint("mark", name=op.f("pk_letter")),
+    )
+    with op.batch_alter_table("letter", schema=None) as batch_op:
+        batch_op.create_index(batch_op.f("ix_letter_account"), ["account"], unique=False)
+        batch_op.create_index(batch_op.f("ix_letter_until"), ["until"], unique=False)
+
     op.create_table(
         "link_try",
         sa.Column("account", sa.String(), nullable=False),
@@ -102,16 +137,17 @@ def upgrade() -> None:
         sa.PrimaryKeyConstraint("id", name=op.f("pk_outbox")),
         sqlite_autoincrement=True,
     )
-    op.create_index(op.f("ix_outbox_address"), "outbox", ["address"], unique=False)
-    op.create_index(
-        "ix_outbox_card",
-        "outbox",
-        ["kind", "subject", "address"],
-        unique=True,
-        sqlite_where=sa.text("card"),
-        postgresql_where=sa.text("card"),
-    )
-    op.create_index("ix_outbox_due", "outbox", ["state", "not_before"], unique=False)
+    with op.batch_alter_table("outbox", schema=None) as batch_op:
+        batch_op.create_index(batch_op.f("ix_outbox_address"), ["address"], unique=False)
+        batch_op.create_index(
+            "ix_outbox_card",
+            ["kind", "subject", "address"],
+            unique=True,
+            sqlite_where=sa.text("card"),
+            postgresql_where=sa.text("card"),
+        )
+        batch_op.create_index("ix_outbox_due", ["state", "not_before"], unique=False)
+
     op.create_table(
         "person",
         sa.Column("id", sa.Integer(), nullable=False),
@@ -129,7 +165,9 @@ def upgrade() -> None:
         sa.Column("answer", sa.String(), nullable=False),
         sa.PrimaryKeyConstraint("id", name=op.f("pk_request")),
     )
-    op.create_index(op.f("ix_request_at"), "request", ["at"], unique=False)
+    with op.batch_alter_table("request", schema=None) as batch_op:
+        batch_op.create_index(batch_op.f("ix_request_at"), ["at"], unique=False)
+
     op.create_table(
         "timer",
         sa.Column("id", sa.Integer(), nullable=False),
@@ -141,8 +179,10 @@ def upgrade() -> None:
         sa.UniqueConstraint("kind", "subject", "due_at", name=op.f("uq_timer_kind_subject_due_at")),
         sqlite_autoincrement=True,
     )
-    op.create_index(op.f("ix_timer_due_at"), "timer", ["due_at"], unique=False)
-    op.create_index(op.f("ix_timer_held_until"), "timer", ["held_until"], unique=False)
+    with op.batch_alter_table("timer", schema=None) as batch_op:
+        batch_op.create_index(batch_op.f("ix_timer_due_at"), ["due_at"], unique=False)
+        batch_op.create_index(batch_op.f("ix_timer_held_until"), ["held_until"], unique=False)
+
     op.create_table(
         "vault",
         sa.Column("space", sa.String(), nullable=False),
@@ -156,12 +196,16 @@ def upgrade() -> None:
         sa.Column("ref", sa.String(), nullable=False),
         sa.Column("person_id", sa.Integer(), nullable=False),
         sa.Column("told", sa.Boolean(), server_default=sa.false(), nullable=False),
+        sa.Column("gone_from", sa.Text(), server_default="[]", nullable=False),
+        sa.Column("conversation", sa.String(), server_default="", nullable=False),
         sa.ForeignKeyConstraint(["person_id"], ["person.id"], name=op.f("fk_account_person_id_person")),
         sa.PrimaryKeyConstraint("id", name=op.f("pk_account")),
         sa.UniqueConstraint("ref", name=op.f("uq_account_ref")),
         sqlite_autoincrement=True,
     )
-    op.create_index(op.f("ix_account_person_id"), "account", ["person_id"], unique=False)
+    with op.batch_alter_table("account", schema=None) as batch_op:
+        batch_op.create_index(batch_op.f("ix_account_person_id"), ["person_id"], unique=False)
+
     op.create_table(
         "action",
         sa.Column("id", sa.Integer(), nullable=False),
@@ -183,14 +227,26 @@ def upgrade() -> None:
         sa.Column("changed_at", UtcDateTime(), nullable=False),
         sa.Column("sequence", sa.Integer(), nullable=False),
         sa.Column("ended_at", UtcDateTime(), nullable=True),
-        sa.Column("new_card", sa.Boolean(), nullable=False),
         sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_action_group_id_group")),
         sa.PrimaryKeyConstraint("id", name=op.f("pk_action")),
         sa.UniqueConstraint("group_id", "number", name=op.f("uq_action_group_id_number")),
         sa.UniqueConstraint("key", name=op.f("uq_action_key")),
         sqlite_autoincrement=True,
     )
-    op.create_index("ix_action_due", "action", ["group_id", "state", "due_at"], unique=False)
+    with op.batch_alter_table("action", schema=None) as batch_op:
+        batch_op.create_index("ix_action_due", ["group_id", "state", "due_at"], unique=False)
+
+    op.create_table(
+        "asked_list",
+        sa.Column("address", sa.String(), nullable=False),
+        sa.Column("code", sa.String(), nullable=False),
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("by", sa.Integer(), nullable=False),
+        sa.Column("at", UtcDateTime(), nullable=False),
+        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_asked_list_group_id_group")),
+        sa.PrimaryKeyConstraint("address", name=op.f("pk_asked_list")),
+        sa.UniqueConstraint("code", name=op.f("uq_asked_list_code")),
+    )
     op.create_table(
         "called",
         sa.Column("group_id", sa.Integer(), nullable=False),
@@ -218,7 +274,9 @@ def upgrade() -> None:
         sa.UniqueConstraint("key", name=op.f("uq_charter_key")),
         sqlite_autoincrement=True,
     )
-    op.create_index(op.f("ix_charter_group_id"), "charter", ["group_id"], unique=False)
+    with op.batch_alter_table("charter", schema=None) as batch_op:
+        batch_op.create_index(batch_op.f("ix_charter_group_id"), ["group_id"], unique=False)
+
     op.create_table(
         "digest",
         sa.Column("id", sa.Integer(), nullable=False),
@@ -242,6 +300,7 @@ def upgrade() -> None:
         sa.Column("group_id", sa.Integer(), nullable=False),
         sa.Column("seq", sa.Integer(), nullable=False),
         sa.Column("at", UtcDateTime(), nullable=False),
+        sa.Column("by", sa.Integer(), nullable=True),
         sa.Column("kind", sa.String(), nullable=False),
         sa.Column("subject", sa.String(), nullable=False),
         sa.Column("body", sa.String(), nullable=False),
@@ -249,17 +308,24 @@ def upgrade() -> None:
         sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_entry_group_id_group")),
         sa.PrimaryKeyConstraint("group_id", "seq", name=op.f("pk_entry")),
     )
-    op.create_index(op.f("ix_entry_subject"), "entry", ["subject"], unique=False)
+    with op.batch_alter_table("entry", schema=None) as batch_op:
+        batch_op.create_index("ix_entry_by", ["group_id", "by", "at"], unique=False)
+        batch_op.create_index("ix_entry_group_subject", ["group_id", "subject"], unique=False)
+
     op.create_table(
         "home",
         sa.Column("channel", sa.String(), nullable=False),
+        sa.Column("room", sa.String(), server_default="", nullable=False),
         sa.Column("name", sa.String(), nullable=False),
         sa.Column("group_id", sa.Integer(), nullable=False),
         sa.Column("since", UtcDateTime(), nullable=False),
         sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_home_group_id_group")),
         sa.PrimaryKeyConstraint("channel", name=op.f("pk_home")),
     )
-    op.create_index(op.f("ix_home_group_id"), "home", ["group_id"], unique=False)
+    with op.batch_alter_table("home", schema=None) as batch_op:
+        batch_op.create_index(batch_op.f("ix_home_group_id"), ["group_id"], unique=False)
+        batch_op.create_index(batch_op.f("ix_home_room"), ["room"], unique=False)
+
     op.create_table(
         "link_code",
         sa.Column("person_id", sa.Integer(), nullable=False),
@@ -291,6 +357,38 @@ def upgrade() -> None:
         sa.PrimaryKeyConstraint("person_id", name=op.f("pk_mailbox")),
     )
     op.create_table(
+        "meeting",
+        sa.Column("id", sa.Integer(), nullable=False),
+        sa.Column("key", sa.String(), nullable=False),
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("number", sa.Integer(), nullable=False),
+        sa.Column("state", sa.String(), nullable=False),
+        sa.Column("about", sa.String(), nullable=False),
+        sa.Column("link", sa.String(), nullable=False),
+        sa.Column("starts_at", UtcDateTime(), nullable=False),
+        sa.Column("lasts", sa.Integer(), nullable=False),
+        sa.Column("rhythm", sa.String(), nullable=False),
+        sa.Column("anchor", UtcDateTime(), nullable=False),
+        sa.Column("opened_by", sa.Integer(), nullable=False),
+        sa.Column("planned_at", UtcDateTime(), nullable=False),
+        sa.Column("changed_at", UtcDateTime(), nullable=False),
+        sa.Column("sequence", sa.Integer(), nullable=False),
+        sa.Column("is_posted", sa.Boolean(), nullable=False),
+        sa.Column("began_at", UtcDateTime(), nullable=True),
+        sa.Column("ended_at", UtcDateTime(), nullable=True),
+        sa.Column("approved_at", UtcDateTime(), nullable=True),
+        sa.Column("began_seq", sa.Integer(), nullable=False),
+        sa.Column("ended_seq", sa.Integer(), nullable=False),
+        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_meeting_group_id_group")),
+        sa.PrimaryKeyConstraint("id", name=op.f("pk_meeting")),
+        sa.UniqueConstraint("group_id", "number", name=op.f("uq_meeting_group_id_number")),
+        sa.UniqueConstraint("key", name=op.f("uq_meeting_key")),
+        sqlite_autoincrement=True,
+    )
+    with op.batch_alter_table("meeting", schema=None) as batch_op:
+        batch_op.create_index("ix_meeting_start", ["group_id", "state", "starts_at"], unique=False)
+
+    op.create_table(
         "number",
         sa.Column("group_id", sa.Integer(), nullable=False),
         sa.Column("kind", sa.String(), nullable=False),
@@ -300,17 +398,23 @@ def upgrade() -> None:
     )
     op.create_table(
         "poll",
+        sa.Column("text", sa.String(), nullable=False),
+        sa.Column("link", sa.String(), nullable=False),
         sa.Column("id", sa.Integer(), nullable=False),
         sa.Column("key", sa.String(), nullable=False),
         sa.Column("group_id", sa.Integer(), nullable=False),
         sa.Column("number", sa.Integer(), nullable=False),
+        sa.Column("part_of", sa.Integer(), nullable=True),
+        sa.Column("part", sa.String(), server_default="", nullable=False),
+        sa.Column("follows", sa.Integer(), server_default=sa.text("0"), nullable=False),
+        sa.Column("together", sa.Boolean(), server_default=sa.false(), nullable=False),
+        sa.Column("parts", sa.Integer(), server_default=sa.text("0"), nullable=False),
         sa.Column("state", sa.String(), nullable=False),
         sa.Column("version", sa.Integer(), nullable=False),
         sa.Column("question", sa.String(), nullable=False),
-        sa.Column("text", sa.String(), nullable=False),
-        sa.Column("link", sa.String(), nullable=False),
         sa.Column("method", sa.String(), nullable=False),
         sa.Column("options", sa.Text(), nullable=False),
+        sa.Column("translations", sa.String(), server_default="", nullable=False),
         sa.Column("rules", sa.String(), nullable=False),
         sa.Column("visibility", sa.String(), nullable=False),
         sa.Column("binding", sa.Boolean(), nullable=False),
@@ -320,17 +424,27 @@ def upgrade() -> None:
         sa.Column("opens_at", UtcDateTime(), nullable=False),
         sa.Column("closes_at", UtcDateTime(), nullable=False),
         sa.Column("extended", sa.Boolean(), nullable=False),
+        sa.Column("asked_in", sa.String(), server_default="", nullable=False),
+        sa.Column("agreed_in", sa.String(), server_default="", nullable=False),
+        sa.Column("mentions", sa.Boolean(), server_default=sa.false(), nullable=False),
+        sa.Column("late", sa.Boolean(), server_default=sa.false(), nullable=False),
         sa.Column("reminded_at", UtcDateTime(), nullable=True),
         sa.Column("ended_at", UtcDateTime(), nullable=True),
         sa.Column("result", sa.String(), nullable=False),
         sa.Column("told_in", sa.String(), nullable=False),
+        sa.Column("marks", sa.String(), server_default="", nullable=False),
         sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_poll_group_id_group")),
+        sa.ForeignKeyConstraint(["part_of"], ["poll.id"], name=op.f("fk_poll_part_of_poll")),
         sa.PrimaryKeyConstraint("id", name=op.f("pk_poll")),
-        sa.UniqueConstraint("group_id", "number", name=op.f("uq_poll_group_id_number")),
+        sa.UniqueConstraint("group_id", "number", "part", name=op.f("uq_poll_group_id_number_part")),
         sa.UniqueConstraint("key", name=op.f("uq_poll_key")),
         sqlite_autoincrement=True,
     )
-    op.create_index(op.f("ix_poll_state"), "poll", ["state"], unique=False)
+    with op.batch_alter_table("poll", schema=None) as batch_op:
+        batch_op.create_index("ix_poll_group_state", ["group_id", "state"], unique=False)
+        batch_op.create_index(batch_op.f("ix_poll_part_of"), ["part_of"], unique=False)
+        batch_op.create_index(batch_op.f("ix_poll_told_in"), ["told_in"], unique=False)
+
     op.create_table(
         "reminder",
         sa.Column("id", sa.Integer(), nullable=False),
@@ -354,6 +468,15 @@ def upgrade() -> None:
         sa.UniqueConstraint("key", name=op.f("uq_reminder_key")),
         sqlite_autoincrement=True,
     )
+    with op.batch_alter_table("reminder", schema=None) as batch_op:
+        batch_op.create_index(
+            "ix_reminder_message",
+            ["message"],
+            unique=False,
+            sqlite_where=sa.text("message <> ''"),
+            postgresql_where=sa.text("message <> ''"),
+        )
+
     op.create_table(
         "rota",
         sa.Column("id", sa.Integer(), nullable=False),
@@ -369,6 +492,8 @@ def upgrade() -> None:
         sa.Column("seed", sa.String(), nullable=False),
         sa.Column("created_at", UtcDateTime(), nullable=False),
         sa.Column("ended", sa.Boolean(), nullable=False),
+        sa.Column("badge", sa.String(), server_default="", nullable=False),
+        sa.Column("badge_name", sa.String(), server_default="", nullable=False),
         sa.Column("draw_pool", sa.String(), nullable=False),
         sa.Column("draw_sources", sa.String(), nullable=False),
         sa.Column("draw_values", sa.String(), nullable=False),
@@ -393,6 +518,16 @@ def upgrade() -> None:
         sqlite_autoincrement=True,
     )
     op.create_table(
+        "time_search",
+        sa.Column("poll", sa.String(), nullable=False),
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("about", sa.String(), nullable=False),
+        sa.Column("link", sa.String(), nullable=False),
+        sa.Column("lasts", sa.Integer(), nullable=False),
+        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_time_search_group_id_group")),
+        sa.PrimaryKeyConstraint("poll", name=op.f("pk_time_search")),
+    )
+    op.create_table(
         "told",
         sa.Column("person_id", sa.Integer(), nullable=False),
         sa.Column("thing", sa.String(), nullable=False),
@@ -404,6 +539,15 @@ def upgrade() -> None:
         sa.PrimaryKeyConstraint("person_id", "thing", name=op.f("pk_told")),
     )
     op.create_table(
+        "approved_minutes",
+        sa.Column("meeting_id", sa.Integer(), nullable=False),
+        sa.Column("text", sa.String(), nullable=False),
+        sa.ForeignKeyConstraint(
+            ["meeting_id"], ["meeting.id"], name=op.f("fk_approved_minutes_meeting_id_meeting")
+        ),
+        sa.PrimaryKeyConstraint("meeting_id", name=op.f("pk_approved_minutes")),
+    )
+    op.create_table(
         "awaited",
         sa.Column("poll_id", sa.Integer(), nullable=False),
         sa.Column("group_id", sa.Integer(), nullable=False),
@@ -413,7 +557,9 @@ def upgrade() -> None:
         sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_awaited_poll_id_poll")),
         sa.PrimaryKeyConstraint("poll_id", name=op.f("pk_awaited")),
     )
-    op.create_index(op.f("ix_awaited_group_id"), "awaited", ["group_id"], unique=False)
+    with op.batch_alter_table("awaited", schema=None) as batch_op:
+        batch_op.create_index(batch_op.f("ix_awaited_group_id"), ["group_id"], unique=False)
+
     op.create_table(
         "decision",
         sa.Column("id", sa.Integer(), nullable=False),
@@ -421,9 +567,11 @@ def upgrade() -> None:
         sa.Column("group_id", sa.Integer(), nullable=False),
         sa.Column("poll_id", sa.Integer(), nullable=False),
         sa.Column("number", sa.Integer(), nullable=False),
+        sa.Column("part", sa.String(), server_default="", nullable=False),
         sa.Column("state", sa.String(), nullable=False),
         sa.Column("outcome", sa.String(), nullable=False),
         sa.Column("won", sa.Text(), nullable=False),
+        sa.Column("adopted", sa.Boolean(), nullable=False),
         sa.Column("declared_by", sa.Integer(), nullable=False),
         sa.Column("decided_at", UtcDateTime(), nullable=False),
         sa.Column("rationale_seq", sa.Integer(), nullable=False),
@@ -441,13 +589,15 @@ def upgrade() -> None:
             ["replaced_by_id"], ["decision.id"], name=op.f("fk_decision_replaced_by_id_decision")
         ),
         sa.PrimaryKeyConstraint("id", name=op.f("pk_decision")),
-        sa.UniqueConstraint("group_id", "number", name=op.f("uq_decision_group_id_number")),
+        sa.UniqueConstraint("group_id", "number", "part", name=op.f("uq_decision_group_id_number_part")),
         sa.UniqueConstraint("key", name=op.f("uq_decision_key")),
         sa.UniqueConstraint("poll_id", name=op.f("uq_decision_poll_id")),
         sqlite_autoincrement=True,
     )
-    op.create_index(op.f("ix_decision_replaced_by_id"), "decision", ["replaced_by_id"], unique=False)
-    op.create_index(op.f("ix_decision_state"), "decision", ["state"], unique=False)
+    with op.batch_alter_table("decision", schema=None) as batch_op:
+        batch_op.create_index("ix_decision_group_state", ["group_id", "state"], unique=False)
+        batch_op.create_index(batch_op.f("ix_decision_replaced_by_id"), ["replaced_by_id"], unique=False)
+
     op.create_table(
         "handover",
         sa.Column("poll_id", sa.Integer(), nullable=False),
@@ -457,6 +607,29 @@ def upgrade() -> None:
         sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_handover_poll_id_poll")),
         sa.PrimaryKeyConstraint("poll_id", "seq", name=op.f("pk_handover")),
     )
+    op.create_table(
+        "mark",
+        sa.Column("id", sa.Integer(), nullable=False),
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("space", sa.String(), nullable=False),
+        sa.Column("mark", sa.String(), nullable=False),
+        sa.Column("name", sa.String(), nullable=False),
+        sa.Column("stakeholder_id", sa.Integer(), nullable=True),
+        sa.Column("role", sa.String(), nullable=False),
+        sa.Column("people", sa.Integer(), nullable=False),
+        sa.Column("counted_at", UtcDateTime(), nullable=False),
+        sa.Column("gone", sa.Boolean(), server_default=sa.false(), nullable=False),
+        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_mark_group_id_group")),
+        sa.ForeignKeyConstraint(
+            ["stakeholder_id"], ["stakeholder.id"], name=op.f("fk_mark_stakeholder_id_stakeholder")
+        ),
+        sa.PrimaryKeyConstraint("id", name=op.f("pk_mark")),
+        sa.UniqueConstraint("group_id", "mark", name=op.f("uq_mark_group_id_mark")),
+        sqlite_autoincrement=True,
+    )
+    with op.batch_alter_table("mark", schema=None) as batch_op:
+        batch_op.create_index(batch_op.f("ix_mark_space"), ["space"], unique=False)
+
     op.create_table(
         "objection",
         sa.Column("id", sa.Integer(), nullable=False),
@@ -475,6 +648,9 @@ def upgrade() -> None:
         sa.Column("answer_seq", sa.Integer(), nullable=False),
         sa.Column("ruled_by", sa.Integer(), nullable=False),
         sa.Column("ruling_seq", sa.Integer(), nullable=False),
+        sa.Column("nameless", sa.Boolean(), server_default=sa.false(), nullable=False),
+        sa.Column("opinion", sa.String(), server_default="", nullable=False),
+        sa.Column("heard_at", sa.String(), server_default="", nullable=False),
         sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_objection_group_id_group")),
         sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_objection_poll_id_poll")),
         sa.PrimaryKeyConstraint("id", name=op.f("pk_objection")),
@@ -502,7 +678,6 @@ def upgrade() -> None:
         sa.ForeignKeyConstraint(["action_id"], ["action.id"], name=op.f("fk_owner_action_id_action")),
         sa.PrimaryKeyConstraint("action_id", "participant", name=op.f("pk_owner")),
     )
-    op.create_index(op.f("ix_owner_participant"), "owner", ["participant"], unique=False)
     op.create_table(
         "poll_change",
         sa.Column("poll_id", sa.Integer(), nullable=False),
@@ -527,7 +702,22 @@ def upgrade() -> None:
         sa.PrimaryKeyConstraint("poll_id", name=op.f("pk_poll_charter")),
         sqlite_with_rowid=False,
     )
-    op.create_index(op.f("ix_poll_charter_subject"), "poll_charter", ["subject"], unique=False)
+    with op.batch_alter_table("poll_charter", schema=None) as batch_op:
+        batch_op.create_index(batch_op.f("ix_poll_charter_subject"), ["subject"], unique=False)
+
+    op.create_table(
+        "poll_repeat",
+        sa.Column("poll_id", sa.Integer(), nullable=False),
+        sa.Column("series", sa.Integer(), nullable=False),
+        sa.Column("rhythm", sa.String(), nullable=False),
+        sa.Column("zone", sa.String(), nullable=False),
+        sa.Column("anchor", UtcDateTime(), nullable=False),
+        sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_poll_repeat_poll_id_poll")),
+        sa.PrimaryKeyConstraint("poll_id", name=op.f("pk_poll_repeat")),
+    )
+    with op.batch_alter_table("poll_repeat", schema=None) as batch_op:
+        batch_op.create_index(batch_op.f("ix_poll_repeat_series"), ["series"], unique=False)
+
     op.create_table(
         "poll_secret",
         sa.Column("poll_id", sa.Integer(), nullable=False),
@@ -549,6 +739,15 @@ def upgrade() -> None:
         sqlite_with_rowid=False,
     )
     op.create_table(
+        "presence",
+        sa.Column("meeting_id", sa.Integer(), nullable=False),
+        sa.Column("participant", sa.Integer(), nullable=False),
+        sa.Column("answer", sa.String(), nullable=False),
+        sa.Column("here_at", UtcDateTime(), nullable=True),
+        sa.ForeignKeyConstraint(["meeting_id"], ["meeting.id"], name=op.f("fk_presence_meeting_id_meeting")),
+        sa.PrimaryKeyConstraint("meeting_id", "participant", name=op.f("pk_presence")),
+    )
+    op.create_table(
         "rota_standing",
         sa.Column("rota_id", sa.Integer(), nullable=False),
         sa.Column("participant", sa.Integer(), nullable=False),
@@ -565,12 +764,20 @@ def upgrade() -> None:
         sa.Column("number", sa.Integer(), nullable=False),
         sa.Column("name", sa.String(), nullable=False),
         sa.Column("folded", sa.String(), nullable=False),
+        sa.Column("likeness", sa.String(), server_default="", nullable=False),
         sa.Column("stakeholder_id", sa.Integer(), nullable=True),
         sa.Column("moved_at", UtcDateTime(), nullable=True),
         sa.Column("role", sa.String(), nullable=False),
         sa.Column("region", sa.String(), nullable=False),
         sa.Column("affiliation", sa.String(), nullable=False),
         sa.Column("pending", sa.Boolean(), nullable=False),
+        sa.Column("held_by", sa.String(), server_default="", nullable=False),
+        sa.Column("other_roles", sa.Text(), server_default="[]", nullable=False),
+        sa.Column("gone_at", UtcDateTime(), nullable=True),
+        sa.Column("seen_at", UtcDateTime(), nullable=True),
+        sa.Column("arrival", sa.String(), server_default="added", nullable=False),
+        sa.Column("invitation", sa.String(), server_default="", nullable=False),
+        sa.Column("namesake", sa.Integer(), server_default=sa.text("0"), nullable=False),
         sa.Column("asked_role", sa.String(), nullable=False),
         sa.Column("asked_id", sa.Integer(), nullable=True),
         sa.Column("answered_at", UtcDateTime(), nullable=True),
@@ -590,17 +797,19 @@ def upgrade() -> None:
         sa.PrimaryKeyConstraint("id", name=op.f("pk_seat")),
         sqlite_autoincrement=True,
     )
-    op.create_index(op.f("ix_seat_group_id"), "seat", ["group_id"], unique=False)
-    op.create_index("ix_seat_number", "seat", ["group_id", "number"], unique=False)
-    op.create_index(op.f("ix_seat_person_id"), "seat", ["person_id"], unique=False)
-    op.create_index(
-        "ix_seat_sitting",
-        "seat",
-        ["group_id", "person_id"],
-        unique=True,
-        sqlite_where=sa.text("until IS NULL"),
-        postgresql_where=sa.text("until IS NULL"),
-    )
+    with op.batch_alter_table("seat", schema=None) as batch_op:
+        batch_op.create_index(batch_op.f("ix_seat_group_id"), ["group_id"], unique=False)
+        batch_op.create_index("ix_seat_likeness", ["group_id", "likeness"], unique=False)
+        batch_op.create_index("ix_seat_number", ["group_id", "number"], unique=False)
+        batch_op.create_index(batch_op.f("ix_seat_person_id"), ["person_id"], unique=False)
+        batch_op.create_index(
+            "ix_seat_sitting",
+            ["group_id", "person_id"],
+            unique=True,
+            sqlite_where=sa.text("until IS NULL"),
+            postgresql_where=sa.text("until IS NULL"),
+        )
+
     op.create_table(
         "secret_ballot",
         sa.Column("poll_id", sa.Integer(), nullable=False),
@@ -611,6 +820,37 @@ def upgrade() -> None:
         sqlite_with_rowid=False,
     )
     op.create_table(
+        "signature",
+        sa.Column("poll_id", sa.Integer(), nullable=False),
+        sa.Column("participant", sa.Integer(), nullable=False),
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("organisation", sa.String(), nullable=False),
+        sa.Column("folded", sa.String(), nullable=False),
+        sa.Column("version", sa.Integer(), nullable=False),
+        sa.Column("at", UtcDateTime(), nullable=False),
+        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_signature_group_id_group")),
+        sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_signature_poll_id_poll")),
+        sa.PrimaryKeyConstraint("poll_id", "participant", name=op.f("pk_signature")),
+    )
+    with op.batch_alter_table("signature", schema=None) as batch_op:
+        batch_op.create_index(batch_op.f("ix_signature_group_id"), ["group_id"], unique=False)
+
+    op.create_table(
+        "speech",
+        sa.Column("id", sa.Integer(), nullable=False),
+        sa.Column("meeting_id", sa.Integer(), nullable=False),
+        sa.Column("participant", sa.Integer(), nullable=False),
+        sa.Column("topic", sa.Integer(), nullable=False),
+        sa.Column("is_next", sa.Boolean(), nullable=False),
+        sa.Column("turn", sa.Integer(), nullable=False),
+        sa.ForeignKeyConstraint(["meeting_id"], ["meeting.id"], name=op.f("fk_speech_meeting_id_meeting")),
+        sa.PrimaryKeyConstraint("id", name=op.f("pk_speech")),
+        sqlite_autoincrement=True,
+    )
+    with op.batch_alter_table("speech", schema=None) as batch_op:
+        batch_op.create_index(batch_op.f("ix_speech_meeting_id"), ["meeting_id"], unique=False)
+
+    op.create_table(
         "statement",
         sa.Column("group_id", sa.Integer(), nullable=False),
         sa.Column("seq", sa.Integer(), nullable=False),
@@ -620,7 +860,29 @@ def upgrade() -> None:
         sa.ForeignKeyConstraint(["poll_id"], ["poll.id"], name=op.f("fk_statement_poll_id_poll")),
         sa.PrimaryKeyConstraint("group_id", "seq", name=op.f("pk_statement")),
     )
-    op.create_index(op.f("ix_statement_poll_id"), "statement", ["poll_id"], unique=False)
+    with op.batch_alter_table("statement", schema=None) as batch_op:
+        batch_op.create_index(batch_op.f("ix_statement_poll_id"), ["poll_id"], unique=False)
+
+    op.create_table(
+        "topic",
+        sa.Column("id", sa.Integer(), nullable=False),
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("meeting_id", sa.Integer(), nullable=False),
+        sa.Column("place", sa.Integer(), nullable=False),
+        sa.Column("raised_by", sa.Integer(), nullable=False),
+        sa.Column("text_seq", sa.Integer(), nullable=False),
+        sa.Column("title", sa.String(), nullable=False),
+        sa.Column("about", sa.String(), nullable=False),
+        sa.Column("minutes", sa.Integer(), nullable=False),
+        sa.Column("taken_at", UtcDateTime(), nullable=True),
+        sa.ForeignKeyConstraint(["meeting_id"], ["meeting.id"], name=op.f("fk_topic_meeting_id_meeting")),
+        sa.PrimaryKeyConstraint("id", name=op.f("pk_topic")),
+        sqlite_autoincrement=True,
+    )
+    with op.batch_alter_table("topic", schema=None) as batch_op:
+        batch_op.create_index(batch_op.f("ix_topic_group_id"), ["group_id"], unique=False)
+        batch_op.create_index(batch_op.f("ix_topic_meeting_id"), ["meeting_id"], unique=False)
+
     op.create_table(
         "turn",
         sa.Column("id", sa.Integer(), nullable=False),
@@ -646,8 +908,10 @@ def upgrade() -> None:
         sa.UniqueConstraint("rota_id", "starts_at", name=op.f("uq_turn_rota_id_starts_at")),
         sqlite_autoincrement=True,
     )
-    op.create_index(op.f("ix_turn_ends_at"), "turn", ["ends_at"], unique=False)
-    op.create_index(op.f("ix_turn_swap_for"), "turn", ["swap_for"], unique=False)
+    with op.batch_alter_table("turn", schema=None) as batch_op:
+        batch_op.create_index("ix_turn_group_end", ["group_id", "ends_at"], unique=False)
+        batch_op.create_index(batch_op.f("ix_turn_swap_for"), ["swap_for"], unique=False)
+
     op.create_table(
         "absence",
         sa.Column("id", sa.Integer(), nullable=False),
@@ -658,7 +922,9 @@ def upgrade() -> None:
         sa.PrimaryKeyConstraint("id", name=op.f("pk_absence")),
         sqlite_autoincrement=True,
     )
-    op.create_index(op.f("ix_absence_seat_id"), "absence", ["seat_id"], unique=False)
+    with op.batch_alter_table("absence", schema=None) as batch_op:
+        batch_op.create_index(batch_op.f("ix_absence_seat_id"), ["seat_id"], unique=False)
+
     op.create_table(
         "alternate",
         sa.Column("id", sa.Integer(), nullable=False),
@@ -672,22 +938,23 @@ def upgrade() -> None:
         sa.PrimaryKeyConstraint("id", name=op.f("pk_alternate")),
         sqlite_autoincrement=True,
     )
-    op.create_index(
-        "ix_alternate_as",
-        "alternate",
-        ["alternate_id"],
-        unique=True,
-        sqlite_where=sa.text("ended_at IS NULL AND accepted_at IS NOT NULL"),
-        postgresql_where=sa.text("ended_at IS NULL AND accepted_at IS NOT NULL"),
-    )
-    op.create_index(
-        "ix_alternate_of",
-        "alternate",
-        ["seat_id"],
-        unique=True,
-        sqlite_where=sa.text("ended_at IS NULL"),
-        postgresql_where=sa.text("ended_at IS NULL"),
-    )
+    with op.batch_alter_table("alternate", schema=None) as batch_op:
+        batch_op.create_index(batch_op.f("ix_alternate_alternate_id"), ["alternate_id"], unique=False)
+        batch_op.create_index(
+            "ix_alternate_as",
+            ["alternate_id"],
+            unique=True,
+            sqlite_where=sa.text("ended_at IS NULL AND accepted_at IS NOT NULL"),
+            postgresql_where=sa.text("ended_at IS NULL AND accepted_at IS NOT NULL"),
+        )
+        batch_op.create_index(
+            "ix_alternate_of",
+            ["seat_id"],
+            unique=True,
+            sqlite_where=sa.text("ended_at IS NULL"),
+            postgresql_where=sa.text("ended_at IS NULL"),
+        )
+
     op.create_table(
         "contest",
         sa.Column("id", sa.Integer(), nullable=False),
@@ -710,7 +977,9 @@ def upgrade() -> None:
         sa.PrimaryKeyConstraint("id", name=op.f("pk_contest")),
         sqlite_autoincrement=True,
     )
-    op.create_index(op.f("ix_contest_decision_id"), "contest", ["decision_id"], unique=False)
+    with op.batch_alter_table("contest", schema=None) as batch_op:
+        batch_op.create_index(batch_op.f("ix_contest_decision_id"), ["decision_id"], unique=False)
+
     op.create_table(
         "minority",
         sa.Column("decision_id", sa.Integer(), nullable=False),
@@ -764,7 +1033,9 @@ def upgrade() -> None:
         sa.PrimaryKeyConstraint("id", name=op.f("pk_turn_holder")),
         sqlite_autoincrement=True,
     )
-    op.create_index(op.f("ix_turn_holder_turn_id"), "turn_holder", ["turn_id"], unique=False)
+    with op.batch_alter_table("turn_holder", schema=None) as batch_op:
+        batch_op.create_index(batch_op.f("ix_turn_holder_turn_id"), ["turn_id"], unique=False)
+
     op.create_table(
         "ballot",
         sa.Column("poll_id", sa.Integer(), nullable=False),
