@@ -10,7 +10,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from bot.record.chain import canonical
-from commands.poll import result_json
+from commands.poll.results import result_json
 from commands.poll.rules.ballots import choices, read_choice
 from commands.poll.rules.counting import tally, with_objectors
 from commands.poll.rules.houses import lacking, read_ways, written_ways

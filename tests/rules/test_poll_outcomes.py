@@ -8,7 +8,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from bot.record.chain import canonical
-from commands.poll import result_json
+from commands.poll.results import result_json
 from commands.poll.rules.counting import tally
 from commands.poll.rules.terms import RollSize, Rules
 from tests.rules.polls import OPTIONS, ballots_on, rolls, rows, rules_of

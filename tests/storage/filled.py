@@ -95,7 +95,7 @@ def load(database: Database, name: str) -> datetime:
         if not database.sqlite:
             connection.exec_driver_sql("SET LOCAL TIME ZONE 'UTC'")
         for table in schema.sorted_tables:
-            if table.name in tables:
+            if len(tables.get(table.name, ())) > 1:
                 _fill(connection, table, *tables[table.name])
     return at
 

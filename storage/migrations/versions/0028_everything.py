@@ -1,6 +1,6 @@
-"""Everything.
+"""All tables.
 
-Version 0028, after .
+It has the number 0028 because it took the place of 28 migrations. Databases of that version still open.
 """
 
 from __future__ import annotations

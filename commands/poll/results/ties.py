@@ -15,10 +15,10 @@ from bot.record.draw import key_of, order
 from bot.record.sources import announcing, are_numbers, read_sources
 from bot.refusals import Refusal, malformed
 from bot.text import Text, listing
-from commands.poll import result_json
 from commands.poll.commands import Draw
 from commands.poll.details import ballots_of, details_of, rules_of
 from commands.poll.managing import add_entry
+from commands.poll.results import result_json
 from commands.poll.rules.draws import after_draw, to_draw
 from commands.poll.rules.methods import Method
 from commands.poll.rules.results import Result

@@ -6,7 +6,7 @@ from datetime import timedelta
 
 from bot.boundary import Reply
 from bot.feature import Call, Restored
-from commands.poll.changes import stay_open
+from commands.poll.asking.changes import stay_open
 from commands.poll.commands import Renew
 from commands.poll.details import open_polls
 from commands.poll.managing import add_entry

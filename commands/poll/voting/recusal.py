@@ -9,13 +9,13 @@ from bot.refusals import Refusal, not_allowed
 from bot.text import Text, When
 from commands.poll.commands import Recuse
 from commands.poll.details import roll_as_json, roll_of
-from commands.poll.eligibility import return_own_place
 from commands.poll.managing import add_entry, must_be_open
 from commands.poll.rules.terms import with_substitute, without_member
 from commands.poll.values import State
 from commands.poll.views import conflicts
 from commands.poll.views.words import button
-from commands.poll.vote import STEPPED_ASIDE, remove_vote, report_objection
+from commands.poll.voting.eligibility import return_own_place
+from commands.poll.voting.vote import STEPPED_ASIDE, remove_vote, report_objection
 from storage import news
 from storage.polls import alternates, polls, rolls
 from storage.polls.alternates import OffReason

@@ -9,7 +9,7 @@ from typing import Final
 
 from bot.charter_values import Turnout
 from bot.people import NEW_FOR
-from commands.poll.charter_limits import terms_of
+from commands.poll.asking.charter_limits import terms_of
 from commands.poll.rules.terms import Rules, read_rules
 from commands.poll.rules.turnout import Apart, after_workdays, needed
 from storage import record

@@ -13,9 +13,9 @@ from bot.moments.rules import Freq
 from bot.moments.zones import local, rules_of
 from bot.refusals import malformed
 from bot.text import Code, Text
+from commands.poll.asking.validate import WEEK
 from commands.poll.commands import Open
 from commands.poll.rules.methods import Method
-from commands.poll.validate import WEEK
 from storage.polls.repeats import PollRepeat
 from storage.session import Session
 

@@ -13,7 +13,7 @@ from bot.reports import Item, MinutesLine, ReportContext, Result, Section, Share
 from bot.text import Code, Day, Text, Usual, When
 from bot.text.phrases import labelled, sentence, who
 from bot.text.seat_words import capital
-from commands.poll import result_json
+from commands.poll.results import result_json
 from commands.poll.rules.methods import Method
 from commands.poll.rules.verdict import Case
 from commands.poll.values import CARD, State

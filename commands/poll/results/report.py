@@ -5,7 +5,7 @@ from __future__ import annotations
 from bot.blocks import Block
 from bot.feature import Call
 from bot.text import Words, verbatim
-from commands.poll import result_json
+from commands.poll.results import result_json
 from commands.poll.rules.grades import Grade, grade
 from commands.poll.rules.methods import Method
 from commands.poll.rules.results import Result

@@ -8,16 +8,16 @@ from datetime import timedelta
 from bot.blocks import Block, Buttons, Paragraph
 from bot.feature import Call, MembersRemoved, RelatedDetails
 from bot.record.chain import Canonical
-from commands.poll import result_json
-from commands.poll.cancelling import cancel
-from commands.poll.changes import stay_open
+from commands.poll.asking.cancelling import cancel
+from commands.poll.asking.changes import stay_open
 from commands.poll.details import open_polls, roll_as_json, roll_of
 from commands.poll.managing import add_entry, is_about_rules
+from commands.poll.results import result_json
 from commands.poll.rules.terms import without_member
 from commands.poll.values import ChangeKind
 from commands.poll.views import result
 from commands.poll.views.words import ask_again
-from commands.poll.vote import remove_vote
+from commands.poll.voting.vote import remove_vote
 from storage.polls import alternates, polls, rolls
 from storage.polls.polls import Poll
 from storage.session import Session

@@ -19,24 +19,26 @@ from bot.record.chain import Canonical
 from bot.refusals import Fault, Refusal
 from bot.text import Text
 from bot.text.catalog import translate
-from commands.poll import charter_limits, commands, everybody, mentions
-from commands.poll.budgets import must_have_poll_left
+from commands.poll import commands
+from commands.poll.asking import charter_limits, mentions
+from commands.poll.asking.budgets import must_have_poll_left
+from commands.poll.asking.repeating import begin, next_times
+from commands.poll.asking.validate import Draft, draft
 from commands.poll.commands import CameLate, Expire, Open, Remind, Start, Tell
+from commands.poll.comments import everybody
 from commands.poll.details import MOST_OPEN, details_of, roll_as_json, roll_of, rules_of
-from commands.poll.eligibility import add_substitutes
 from commands.poll.managing import add_entry
-from commands.poll.repeating import begin, next_times
-from commands.poll.role_counts import at_opening
 from commands.poll.rules.methods import Method
 from commands.poll.rules.part_lists import PartText
 from commands.poll.rules.terms import RollSize, Rules, roll_total
 from commands.poll.rules.turnout import awaits_invited
-from commands.poll.turnout import enough_from, with_turnout
-from commands.poll.validate import Draft, draft
 from commands.poll.values import CARD, REMIND_BEFORE, REMINDER, TELL_BEFORE, State, Visibility
 from commands.poll.views import card
 from commands.poll.views import everybody as everybody_views
 from commands.poll.views.words import button
+from commands.poll.voting.eligibility import add_substitutes
+from commands.poll.voting.role_counts import at_opening
+from commands.poll.voting.turnout import enough_from, with_turnout
 from storage import news, outbox
 from storage.db import numbers
 from storage.db.normalize import folded

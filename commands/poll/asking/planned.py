@@ -4,15 +4,15 @@ from __future__ import annotations
 
 from bot.boundary import Reply
 from bot.feature import Call
-from commands.poll import charter_limits
+from commands.poll.asking import charter_limits
+from commands.poll.asking.opening import open_now
+from commands.poll.asking.validate import SHORTEST
 from commands.poll.commands import Start
 from commands.poll.details import rules_of
-from commands.poll.eligibility import roll_now
 from commands.poll.managing import add_entry
-from commands.poll.opening import open_now
 from commands.poll.rules.terms import LEAST_SECRET, roll_total
-from commands.poll.validate import SHORTEST
 from commands.poll.values import CARD, ChangeKind, State
+from commands.poll.voting.eligibility import roll_now
 from storage import outbox
 from storage.groups import groups
 from storage.polls import charters, polls

@@ -14,7 +14,7 @@ from bot.parse.lists import read_list
 from bot.parse.tokenizer import join_list
 from bot.refusals import Fault, Refusal
 from bot.text import Code, Text
-from commands.poll.charter_limits import Bounds
+from commands.poll.asking.charter_limits import Bounds
 from commands.poll.commands import Open
 from commands.poll.counting.debian import quorum_of
 from commands.poll.rules.houses import read_ways

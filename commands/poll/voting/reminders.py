@@ -12,10 +12,10 @@ from bot.people import ReminderPolicy
 from bot.refusals import Refusal
 from bot.text import Text
 from bot.text.writer import on_clock
+from commands.poll.asking.opening import reminder_of
 from commands.poll.commands import Nudge, Remind, Tell
 from commands.poll.details import needed, open_polls, roll_of, rules_of, voted
 from commands.poll.managing import add_entry, must_be_open, must_be_whole, must_manage, must_take_votes
-from commands.poll.opening import reminder_of
 from commands.poll.rules.terms import roll_total
 from commands.poll.values import CARD, REMINDER, State, Visibility
 from commands.poll.views import answers

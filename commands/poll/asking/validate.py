@@ -17,10 +17,9 @@ from bot.refusals import Fault, Refusal, Why, in_the_past, malformed
 from bot.text import At, Code, Plural, Text, Words, listing
 from bot.text.catalog import translate
 from bot.text.vocabulary import one_of
-from commands.poll import charter_limits, method_options
-from commands.poll.charter_limits import Bounds
+from commands.poll.asking import charter_limits, method_options
+from commands.poll.asking.charter_limits import Bounds
 from commands.poll.commands import Open
-from commands.poll.eligibility import roll_now
 from commands.poll.rules.methods import STEPS, Method, Secrecy
 from commands.poll.rules.options import BadOptions, OptionsFault, check_options
 from commands.poll.rules.part_lists import LONGEST_TEXT, BadParts, PartsFault, PartText, read_parts
@@ -30,6 +29,7 @@ from commands.poll.rules.slots import moment
 from commands.poll.rules.terms import RollSize, Rules, roll_total
 from commands.poll.rules.thresholds import BadFraction, Threshold
 from commands.poll.values import Reasons, State, Visibility
+from commands.poll.voting.eligibility import roll_now
 from storage.db.normalize import folded
 from storage.polls.polls import Asked, Poll, to_everybody
 from storage.session import Session

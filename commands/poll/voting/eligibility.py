@@ -12,10 +12,10 @@ from bot.record.chain import Canonical
 from bot.text import Plural, Words
 from commands.poll.details import open_polls, roll_as_json, roll_of
 from commands.poll.managing import add_entry
-from commands.poll.role_counts import with_role_members, with_unmet
 from commands.poll.rules.terms import RollSize, with_arrival, with_substitute, without_member
 from commands.poll.rules.turnout import awaits_invited
-from commands.poll.turnout import asked_at, with_turnout
+from commands.poll.voting.role_counts import with_role_members, with_unmet
+from commands.poll.voting.turnout import asked_at, with_turnout
 from storage import news
 from storage.groups import groups, links, marks, seats
 from storage.person import erased_accounts

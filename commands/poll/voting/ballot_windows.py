@@ -12,7 +12,6 @@ from bot.moments.zones import rules_of
 from bot.parse.forms import MOST_FIELDS, MOST_TICKS
 from bot.parse.tokenizer import join_list, split_list
 from bot.text import City, Text, Words, verbatim
-from commands.poll import part_windows
 from commands.poll.commands import REASON
 from commands.poll.rules import methods
 from commands.poll.rules.ballots import choices, picks, read_with_reason
@@ -25,6 +24,7 @@ from commands.poll.rules.terms import read_rules
 from commands.poll.values import Reasons, Visibility
 from commands.poll.views import words
 from commands.poll.views.card import ASKS
+from commands.poll.voting import part_windows
 from storage.polls import secret_ballots
 from storage.polls.polls import Poll
 from storage.session import Session

@@ -1,0 +1,1 @@
+"""Questions that everybody can comment on, also without an account."""

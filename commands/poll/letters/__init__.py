@@ -1,0 +1,1 @@
+"""Letters that people and organisations sign."""

@@ -1,0 +1,1 @@
+"""How a poll ends, and what is told of it afterwards."""

@@ -1,0 +1,1 @@
+"""Who can vote, and how votes are given."""
