@@ -7,7 +7,7 @@ from typing import Any, Final
 
 from discord.http import Route
 
-from adapters.discord.wire import Refused
+from adapters.discord.faults import Refused
 from bot.addresses import ROLE, AccountRef, ChannelRef, MessageRef
 from bot.refusals import Hindrance
 

@@ -9,8 +9,8 @@ from typing import Any, Final
 
 from discord.http import Route
 
+from adapters.discord.faults import Refused
 from adapters.discord.requests import VIEW
-from adapters.discord.wire import Refused
 from bot.addresses import ChannelRef, MessageRef
 from bot.boundary import View
 from bot.text.plain import plain

@@ -7,9 +7,9 @@ from typing import Any, Final
 
 from discord.http import Route
 
+from adapters.discord.faults import Refused
 from adapters.discord.limits import THREAD
 from adapters.discord.markup import PLAIN
-from adapters.discord.wire import Refused
 from bot.addresses import ChannelRef
 from bot.blocks import Tone, tone_of
 from bot.boundary import View

@@ -7,8 +7,8 @@ from typing import Any
 
 from slack_bolt.context.async_context import AsyncBoltContext
 
+from adapters.slack.interaction import Payload, part
 from adapters.slack.modals import Origin
-from adapters.slack.payloads import Payload, part
 from adapters.slack.workspaces import Installed, Workspaces
 from bot.addresses import ChannelRef
 

@@ -16,12 +16,12 @@ from typing import Any, Final
 
 from adapters.message_pages import MOST_PAGES, NOT_NEEDED, partly_posted
 from adapters.slack import limits
-from adapters.slack.blocks import Rendered, render
 from adapters.slack.faults import FAULTS, Unfit, gateway_error, retry_after
 from adapters.slack.markup import PLATFORM
 from adapters.slack.message_pages import PageIds
 from adapters.slack.pages import posted, ringing
 from adapters.slack.rate_limit import PAUSE, Pace
+from adapters.slack.rendering import Rendered, render
 from adapters.slack.workspaces import NotInstalled, Workspaces
 from bot.addresses import PRIVATE, ROLE, AccountRef, ChannelRef, MessageRef
 from bot.blocks import Breakdown, Paragraph

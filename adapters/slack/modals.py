@@ -13,9 +13,9 @@ from functools import partial
 from typing import Any, Self
 
 from adapters.slack import limits
-from adapters.slack.blocks import Json, mrkdwn, plain_text, render, section, sections, to_copy, words_in
+from adapters.slack.interaction import sound
 from adapters.slack.markup import PLATFORM, PlainSlack
-from adapters.slack.payloads import sound
+from adapters.slack.rendering import Json, mrkdwn, plain_text, render, section, sections, to_copy, words_in
 from bot.blocks import Block, Quote, told_apart
 from bot.boundary import Field, Form, Input, Reader, Suggestion, parameters
 from bot.frozen import frozen

@@ -7,7 +7,7 @@ from dataclasses import replace
 
 from adapters.message_pages import FOLLOWS
 from adapters.slack import limits
-from adapters.slack.blocks import (
+from adapters.slack.rendering import (
     Json,
     Rendered,
     cut_to_fit,

@@ -8,9 +8,9 @@ from itertools import islice
 from typing import Any, Final, Protocol
 
 from adapters.slack.faults import FAULTS, code_of
+from adapters.slack.interaction import Interaction, Payload, of_event, part
 from adapters.slack.markup import PLATFORM
 from adapters.slack.names import Names
-from adapters.slack.payloads import Interaction, Payload, of_event, part
 from adapters.slack.workspaces import Installed, NotInstalled, Workspaces
 from bot.addresses import AccountRef, ChannelRef
 from bot.boundary import Answer, Door, Nobody, PlatformFacts, Request

@@ -143,7 +143,7 @@ def manifest(name: str, settings: Settings, mode: str | None) -> str:
 
         return of_slack(commands(), settings, Mode(mode) if mode else None)
     if name == "discord":
-        from adapters.discord.payload import manifest as of_discord
+        from adapters.discord.manifest import manifest as of_discord
 
         return of_discord(commands())
     raise SettingsError(f"There is no manifest for {name}. There are those for: slack, discord")

@@ -8,7 +8,7 @@ from typing import Any, get_args
 import pytest
 
 from adapters.discord.rendering import posted
-from adapters.slack.blocks import render
+from adapters.slack.rendering import render
 from bot.addresses import ChannelRef, MessageRef
 from bot.blocks import (
     Block,

@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 
 from adapters.discord.rendering import rendered
-from adapters.slack.blocks import render
+from adapters.slack.rendering import render
 from bot.blocks import Block, Button, Buttons, More, Option, Paragraph, Select, told_apart
 from bot.boundary import Reader
 from bot.commands import Command, Scope

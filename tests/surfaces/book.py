@@ -17,8 +17,8 @@ from typing import assert_never
 
 from adapters.discord.modals import modal
 from adapters.discord.rendering import posted
-from adapters.slack.blocks import render
 from adapters.slack.modals import Origin, form_view
+from adapters.slack.rendering import render
 from bot.addresses import AccountRef, ChannelRef
 from bot.blocks import (
     Block,

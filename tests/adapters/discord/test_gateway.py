@@ -11,8 +11,8 @@ import pytest
 from discord.http import Route
 
 from adapters.discord.bars import drawn
-from adapters.discord.client import Client
 from adapters.discord.gateway import DiscordGateway
+from adapters.discord.listeners import Client
 from bot.addresses import AccountRef, ChannelRef
 from bot.blocks import Block, Breakdown, Button, Buttons, Heading, Paragraph, State, Tone
 from bot.boundary import Reader, View

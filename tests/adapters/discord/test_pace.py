@@ -10,7 +10,7 @@ import discord
 import pytest
 from discord.http import Route
 
-from adapters.discord.client import Client
+from adapters.discord.listeners import Client
 from tests.adapters.discord import payloads
 from tests.adapters.discord.double import PATIENCE, Discord, Fault
 from tests.adapters.discord.people import Somebody, text_of

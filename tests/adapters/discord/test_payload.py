@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from adapters.discord.payload import _LOCALES, declared
+from adapters.discord.manifest import _LOCALES, declared
 from bot.feature import Registry
 from bot.offers import short_names
 from bot.parse.spec import spec_of

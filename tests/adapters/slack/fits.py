@@ -10,9 +10,9 @@ from typing import Any
 from slack_sdk.models.blocks import DataVisualizationBlock, TableBlock
 
 from adapters.message_pages import MOST_PAGES
-from adapters.slack.blocks import Rendered, render, text_of
 from adapters.slack.modals import Origin, form_view
 from adapters.slack.pages import posted
+from adapters.slack.rendering import Rendered, render, text_of
 from bot.blocks import Block
 from bot.boundary import Form, Reader, View
 

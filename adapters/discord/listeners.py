@@ -16,15 +16,15 @@ from discord.http import HTTPClient, Route
 from discord.webhook.async_ import async_context
 
 from adapters.discord import answers, requests
+from adapters.discord.faults import form
 from adapters.discord.hints import Hints
+from adapters.discord.manifest import Declared
 from adapters.discord.modals import modal
 from adapters.discord.names import Names
-from adapters.discord.payload import Declared
 from adapters.discord.place import DiscordPlace
 from adapters.discord.rate_limit import Pace
 from adapters.discord.rendering import EPHEMERAL
 from adapters.discord.requests import Interaction, NotUnderstood
-from adapters.discord.wire import form
 from bot.boundary import Answer, File, Form, Input, Reader, Reply, Request
 from bot.engine import Engine
 from bot.pages import wanted_page

@@ -10,7 +10,7 @@ from dataclasses import replace
 from typing import Any, Protocol
 
 from adapters.slack.answers import Answers, origin_of
-from adapters.slack.blocks import LEADS, PICK, Json, Rendered, render
+from adapters.slack.interaction import Interaction, Payload, part, sound
 from adapters.slack.markup import PLATFORM, unescaped, unformatted, unlinked
 from adapters.slack.modals import (
     Origin,
@@ -24,7 +24,7 @@ from adapters.slack.modals import (
 )
 from adapters.slack.names import Names
 from adapters.slack.pages import one_page
-from adapters.slack.payloads import Interaction, Payload, part, sound
+from adapters.slack.rendering import LEADS, PICK, Json, Rendered, render
 from adapters.slack.user_groups import UserGroups, marked
 from bot.blocks import Paragraph
 from bot.boundary import Answer, Door, Form, PlatformFacts, Reader, Reply, Request
