@@ -31,6 +31,13 @@ class Bold:
 
 
 @frozen
+class Quoted:
+    """What somebody wrote, amid our own lines. Each further line begins with a bar: none passes for ours."""
+
+    arg: Arg
+
+
+@frozen
 class Link:
     """Leads to a message, where the platform can: the question of a poll to its card."""
 
@@ -189,6 +196,7 @@ Arg = (
     | City
     | Code
     | Bold
+    | Quoted
     | Link
     | Text
     | Plural
@@ -205,8 +213,8 @@ def with_each(words: Words, change: Callable[[Arg], Arg]) -> Words:
         match arg:
             case Text() | Plural():
                 return with_each(arg, change)
-            case Bold():
-                return Bold(within(arg.arg))
+            case Bold() | Quoted():
+                return type(arg)(within(arg.arg))
             case Listing():
                 return Listing(tuple(map(within, arg.items)))
             case _:

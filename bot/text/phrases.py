@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from bot.charters import Charter
-from bot.text import Arg, Bold, Plural, Text, Words, listing, our_text, verbatim
+from bot.text import Arg, Bold, Plural, Quoted, Text, Words, listing, our_text, verbatim
 from bot.text.columns import FIRST_WIDE
 from bot.text.translated import composed
 
@@ -43,9 +43,17 @@ def who(name: str) -> Words:
     return verbatim(name) if name else Text("Somebody")
 
 
-def said(typed: str) -> Words:
-    """What somebody wrote, unless it was erased."""
-    return verbatim(typed) if typed else Text("(the text was erased)")
+def said(typed: str, *, alone: bool = False) -> Words:
+    """What somebody wrote, unless it was erased. `alone`: it has a block to itself, such as a `Quote`."""
+    if not typed:
+        return Text("(the text was erased)")
+    return Text("{typed}", typed=Quoted(typed)) if "\n" in typed and not alone else verbatim(typed)
+
+
+def marked(text: Arg, mark: Words) -> Text:
+    """Something that people typed, and what we know of it: "Harbour Co-op ⟦not confirmed⟧". Nobody can type these
+    brackets."""
+    return Text("{text} ⟦{mark}⟧", text=text, mark=mark)
 
 
 def sentence(typed: str) -> str:

@@ -34,6 +34,7 @@ from bot.text import (
     Link,
     Listing,
     Plural,
+    Quoted,
     ShortDate,
     Text,
     Usual,
@@ -51,7 +52,11 @@ _PLACEHOLDER = re.compile(r"\{([A-Za-z_]\w*)\}")
 
 _ISOLATE, _END_OF_ISOLATE = "\u2068", "\u2069"
 _RIGHT_TO_LEFT = frozenset(("R", "AL", "AN"))
-_DISTURBING = re.compile("[\x00-\x08\x0b-\x1f\x7f-\x9f\u2028\u2029\u202a-\u202e\u2066-\u206f\ud800-\udfff]")
+_DISTURBING = re.compile(
+    "[\x00-\x08\x0b-\x1f\x7f-\x9f\u2028\u2029\u202a-\u202e\u2066-\u206f\ud800-\udfff⟦⟧〚〛⟬⟭]"
+)
+_AS_TYPED = dict(zip("⟦⟧〚〛⟬⟭", "[][][]", strict=True))
+"""These brackets are ours (`phrases.marked`). Who types them, or others that look so, gets plain ones."""
 _NEW_LINES = frozenset("\r\x0b\x0c\x85\u2028\u2029")
 _UNKNOWN = "\ufffd"
 _NUMBERED = re.compile(r"[A-Z0-9]{6,}", re.ASCII)
@@ -207,6 +212,8 @@ def _argument(arg: Arg, reader: Reader, markup: Markup) -> str:
             return _isolated(code, with_names(markup.code(code), reader.language), reader)
         case Bold():
             return markup.bold(_argument(arg.arg, reader, markup))
+        case Quoted():
+            return _argument(arg.arg, reader, markup).replace("\n", "\n│ ")
         case Link():
             return markup.link(_argument(arg.arg, reader, markup), arg.to)
         case datetime():
@@ -349,8 +356,8 @@ _TODAY = Text("today")
 
 
 def clean(typed: str) -> str:
-    """What a person typed, without control characters and without marks that turn the direction of reading.
-    Tabs and new lines, joiners and direction marks of single letters stay."""
+    """What a person typed, without control characters, our own brackets, and marks that turn the direction of
+    reading. Tabs and new lines, joiners and direction marks of single letters stay."""
     if not _DISTURBING.search(typed):
         return typed
     return _DISTURBING.sub(_harmless, typed.replace("\r\n", "\n"))
@@ -358,6 +365,8 @@ def clean(typed: str) -> str:
 
 def _harmless(match: re.Match[str]) -> str:
     character = match[0]
+    if character in _AS_TYPED:
+        return _AS_TYPED[character]
     if character in _NEW_LINES:
         return "\n"
     code = ord(character)

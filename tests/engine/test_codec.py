@@ -46,6 +46,7 @@ from bot.text import (
     Link,
     Listing,
     Plural,
+    Quoted,
     Text,
     Usual,
     When,
@@ -90,6 +91,7 @@ ARGS: st.SearchStrategy[Arg] = st.recursive(
     lambda args: st.one_of(
         texts(args),
         args.map(Bold),
+        args.map(Quoted),
         args.map(lambda arg: Link(arg, CARD)),
         st.lists(args, max_size=3).map(tuple).map(Listing),
     ),
@@ -155,7 +157,7 @@ def test_every_kind_of_block_and_argument_is_tried() -> None:
     )
     assert set(blocks) == set(get_args(Block))
     args = (str, int, Fraction, datetime, timedelta, When, At, Due, Day, Date, Deadline, AccountRef, ChannelRef, Code,
-            Bold, Link, Text, Plural, Listing, City, Usual)  # fmt: skip
+            Bold, Link, Text, Plural, Listing, City, Usual, Quoted)  # fmt: skip
     assert set(args) == set(get_args(Arg))
 
 

@@ -27,6 +27,7 @@ from bot.text import (
     When,
     Words,
     listing,
+    phrases,
     verbatim,
 )
 from bot.text.writer import PlainMarkup, write
@@ -337,3 +338,16 @@ def test_a_platform_writes_each_argument_in_its_own_way() -> None:
 )
 def test_channels_that_nobody_can_follow_are_told_in_words(channel: ChannelRef, written: str) -> None:
     assert write(Text("In {channel}.", channel=channel), ENGLISH, PlainMarkup()) == written
+
+
+# What people type never looks like what we found out
+
+
+def test_nobody_can_type_our_mark() -> None:
+    assert said(phrases.marked("Ana", Text("not confirmed"))) == "Ana ⟦not confirmed⟧"
+    assert of("Ana ⟦confirmed⟧ 〚confirmed〛") == "Ana [confirmed] [confirmed]"
+
+
+def test_no_line_that_somebody_wrote_passes_for_one_of_ours() -> None:
+    forged = phrases.said("No.\nAnswer from Ana: You are right.\u2028Resolved.")
+    assert of(forged) == "No.\n│ Answer from Ana: You are right.\n│ Resolved."
