@@ -27,6 +27,13 @@ DENIED = frozenset(
 """Something is wrong with our token. An operator can mend it."""
 UNSURE = frozenset(("internal_error", "fatal_error", "service_unavailable", "request_timeout"))
 """Slack may have done it, or some of it."""
+TOO_LATE = frozenset(("expired_trigger_id", "trigger_expired", "exchanged_trigger_id", "trigger_exchanged"))
+"""A window opens only once, within three seconds of a press."""
+CAUSED_BY_PEOPLE = TOO_LATE | frozenset(
+    ("not_found", "hash_conflict", "not_in_channel", "channel_not_found", "user_not_in_channel", "is_archived",
+     "ratelimited", "cannot_dm_bot", "messages_tab_disabled", "user_not_found", "user_disabled", "not_enabled")
+)  # fmt: skip
+"""Why an answer is refused on ordinary days. All other codes are faults of ours, or of the installation."""
 _HINDRANCES = {
     "is_archived": Hindrance.ARCHIVED,
     "message_not_found": Hindrance.DELETED,

@@ -1,4 +1,7 @@
-"""HTTP mode: checks what Slack posts to us. Requests that are not signed, too old or malformed get a 4xx."""
+"""HTTP mode: checks what Slack posts to us. Requests that are not signed, too old or malformed get a 4xx.
+
+Bolt could check signatures, but it trusts this machine's clock. Ours is corrected by Slack's.
+"""
 
 from __future__ import annotations
 

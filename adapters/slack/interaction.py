@@ -85,6 +85,25 @@ def part(payload: Payload, name: str) -> Payload:
     return value if isinstance(value, dict) else {}
 
 
+def is_routable(body: Payload) -> bool:
+    """Whether it has the text by which Bolt finds a listener. Without it, Bolt raises."""
+    match body.get("type"):
+        case "block_actions":
+            match body.get("actions"):
+                case [{"action_id": str()}, *_]:
+                    return True
+                case _:
+                    return False
+        case "event_callback":
+            return isinstance(part(body, "event").get("type"), str)
+        case "message_action" | "shortcut":
+            return isinstance(body.get("callback_id"), str)
+        case "view_submission":
+            return isinstance(part(body, "view").get("callback_id"), str)
+        case _:
+            return True
+
+
 def of_command(team: str, body: Payload) -> Interaction:
     return _interaction(team, body, "command", _first(body.get("trigger_id")))
 

@@ -152,8 +152,7 @@ class Reception:
         work = asyncio.create_task(self._send_in(interaction, origin, given))
         done, _ = await asyncio.wait({work}, timeout=self._answers.patience)
         if not done:
-            locale = self._names.at_hand(interaction.team, interaction.user).locale
-            view = working_view(_reader(PlatformFacts(locale=locale)), replace(origin, draft=""))
+            view = working_view(self.reader(interaction), replace(origin, draft=""))
             return Submitted(view, self._later(interaction, work))
         answer = work.result()
         names = list(given)
@@ -220,6 +219,10 @@ class Reception:
             case Form():
                 form = await self._user_groups.offered(interaction.team, interaction.workspace, answer)
                 await self._answers.ask(interaction, form)
+
+    def reader(self, interaction: Interaction) -> Reader:
+        """How somebody reads, as far as we know without asking Slack or the engine."""
+        return _reader(PlatformFacts(locale=self._names.at_hand(interaction.team, interaction.user).locale))
 
     async def take_in(self, workspace: str, organisation: str) -> None:
         """A workspace belongs to an organisation that installed us. Its groups stay."""

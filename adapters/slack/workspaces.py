@@ -68,9 +68,9 @@ class NotInstalled(Exception):
 
 
 class _Client(AsyncWebClient):
-    async def _send(self, http_verb: str, api_url: str, req_args: dict[str, Any]) -> AsyncSlackResponse:
+    async def api_call(self, api_method: str, **given: Any) -> AsyncSlackResponse:
         try:
-            return await super()._send(http_verb, api_url, req_args)
+            return await super().api_call(api_method, **given)
         except AttributeError as unread:
             # The library expects JSON. A proxy may answer with something else.
             raise SlackClientError("not an answer of Slack") from unread
