@@ -42,7 +42,11 @@ _HINDRANCES: Final = {
     50007: Hindrance.CLOSED,
     50013: Hindrance.SHUT_OUT,
     NO_COMMON_SERVER: Hindrance.CLOSED,
-    160005: Hindrance.SHUT_OUT,
+    50035: Hindrance.UNFIT,
+    160005: Hindrance.LOCKED,
+    200000: Hindrance.BLOCKED,
+    200001: Hindrance.BLOCKED,
+    240000: Hindrance.BLOCKED,
 }
 """What Discord's codes mean. 10008 also comes if we send a message again that somebody has deleted."""
 

@@ -36,6 +36,13 @@ CAUSED_BY_PEOPLE = TOO_LATE | frozenset(
 """Why an answer is refused on ordinary days. All other codes are faults of ours, or of the installation."""
 _HINDRANCES = {
     "is_archived": Hindrance.ARCHIVED,
+    "restricted_action": Hindrance.LOCKED,
+    "restricted_action_read_only_channel": Hindrance.LOCKED,
+    "restricted_action_thread_only_channel": Hindrance.LOCKED,
+    "msg_too_long": Hindrance.UNFIT,
+    "msg_blocks_too_long": Hindrance.UNFIT,
+    "invalid_blocks_format": Hindrance.UNFIT,
+    "no_text": Hindrance.UNFIT,
     "message_not_found": Hindrance.DELETED,
     "cannot_dm_bot": Hindrance.CLOSED,
     "messages_tab_disabled": Hindrance.CLOSED,
@@ -86,6 +93,6 @@ def gateway_error(fault: BaseException) -> GatewayError:
     if code in UNSURE or not code or status >= 500:
         return GatewayError(f"Slack had a fault ({code or status})", fate=Fate.UNKNOWN, away=True)
     if code == UNFIT:
-        return Unfit(f"Slack refused it ({code})", permanent=True)
+        return Unfit(f"Slack refused it ({code})", permanent=True, hindrance=Hindrance.UNFIT)
     hindrance = _HINDRANCES.get(code)
     return GatewayError(f"Slack refused it ({code})", permanent=code in GONE, hindrance=hindrance)

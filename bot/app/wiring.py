@@ -15,7 +15,7 @@ from pathlib import Path
 from bot.app.watch import Watch
 from bot.engine import Engine
 from bot.feature import Registry
-from bot.jobs import outages
+from bot.jobs import delivery
 from bot.jobs.courier import CARD_REST, Courier
 from bot.jobs.heartbeat import Heartbeat
 from bot.parse.spec import Spec, spec_of
@@ -56,7 +56,7 @@ class App:
         await self.start()
         self.store.on_promise = self.heartbeat.nudge
         self.store.listen()
-        self.engine.patience = outages.PATIENCE
+        self.engine.patience = delivery.PATIENCE
         await self.heartbeat.start()
 
     async def ready(self) -> str:

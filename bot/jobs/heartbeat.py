@@ -29,8 +29,8 @@ CLAIM = 50
 RETRY = timedelta(minutes=1)
 LONGEST_RETRY = timedelta(minutes=15)
 """After an error of ours, a timer is tried again. The pause doubles each time."""
-HANGING = 1.0
-"""Seconds. Then we go on, even if a platform does not answer."""
+HANGING = 0.25
+"""Seconds. Then timers and other channels go on, even if a channel is slow or a platform does not answer."""
 FIRST_BEAT = 0.5
 """Seconds after the start. Those who already wait for an answer come first: the scheduler takes long to load."""
 _WAKE = "wake"
@@ -54,32 +54,42 @@ class Heartbeat(Generic[T]):
         """Does all that is due: timers in order, and messages. When it returns, nothing is due any more."""
         async with self._beating:
             sending: dict[str, asyncio.Task[int]] = {}
+            slow: set[asyncio.Task[int]] = set()
             self._again = True
             try:
-                while self._again or sending:
+                while self._again or sending or slow:
                     if self._again:
                         self._again = False
                         # Timers and messages take turns.
                         self._again = bool(await self._run_due_timers()) or self._again
                         for platform in self._courier.platforms - sending.keys():
                             sending[platform] = asyncio.create_task(self._courier.deliver(platform))
-                    if sending:
-                        await self._wait_for_one(sending)
+                    if sending or slow:
+                        await self._wait_for_one(sending, slow)
                     self._again = self._again and not self._stopped  # The rest waits for the next start.
             except asyncio.CancelledError:
-                for task in sending.values():
+                for task in (*sending.values(), *slow):
                     task.cancel()
                 raise
             finally:
-                if sending:  # Nothing that is on its way is left behind.
-                    await asyncio.wait(sending.values())
+                if sending or slow:  # Nothing that is on its way is left behind.
+                    await asyncio.wait((*sending.values(), *slow))
         await self._set_alarm()
 
-    async def _wait_for_one(self, sending: dict[str, asyncio.Task[int]]) -> None:
-        """Waits until a platform is done, for a second at most: polls must close, even if a platform does not
-        answer."""
-        done, _ = await asyncio.wait(sending.values(), timeout=HANGING, return_when=asyncio.FIRST_COMPLETED)
-        self._again = self._again or not done
+    async def _wait_for_one(
+        self, sending: dict[str, asyncio.Task[int]], slow: set[asyncio.Task[int]]
+    ) -> None:
+        """Waits until a delivery is done. Those that take long become `slow`, and the next ones start beside them."""
+        tasks = (*sending.values(), *slow)
+        done, _ = await asyncio.wait(tasks, timeout=HANGING, return_when=asyncio.FIRST_COMPLETED)
+        if not done:
+            slow.update(sending.values())
+            sending.clear()
+            self._again = True
+        for task in done & slow:
+            slow.remove(task)
+            task.result()
+            self._again = True
         for platform in [name for name, task in sending.items() if task in done]:
             self._again = bool(sending.pop(platform).result()) or self._again
 

@@ -9,7 +9,8 @@ from bot.blocks import button
 from bot.boundary import Reply
 from bot.commands import Need
 from bot.feature import Call
-from bot.refusals import Hindrance, Refusal
+from bot.jobs.delivery import can_be_posted_again, explain
+from bot.refusals import Refusal
 from bot.text import Bold, Plural, Text
 from commands.group.commands import Resend
 from commands.group.homes import remove_button
@@ -26,11 +27,14 @@ def needs(call: Call[Session]) -> Iterable[Need]:
         if not mine.coordinates:
             continue
         again = button(Text("Post again"), "group resend", mine.id)
-        for address, _, trouble in undelivered.in_homes(call.tx, mine.id):
+        for address, is_given_up, trouble in undelivered.in_homes(call.tx, mine.id):
             channel = ChannelRef.parse(address)
             gone = trouble in undelivered.LOST and len(groups.homes(call.tx, mine.id)) > 1
-            buttons = (remove_button(mine.id, channel), again) if gone else (again,)
-            yield Need(_advice(trouble, channel), buttons, trouble=True)
+            buttons = (
+                *((remove_button(mine.id, channel),) if gone else ()),
+                *((again,) if can_be_posted_again(trouble, is_given_up=is_given_up) else ()),
+            )
+            yield Need(explain(trouble, channel, is_given_up=is_given_up), buttons, trouble=True)
 
 
 def away(call: Call[Session]) -> Iterable[Need]:
@@ -44,33 +48,16 @@ def away(call: Call[Session]) -> Iterable[Need]:
 
 
 def resend(call: Call[Session], command: Resend) -> Reply:
-    addresses = {address for address, _, _ in undelivered.in_homes(call.tx, call.group.id)}
-    if not addresses:
+    """What becomes of them is added to the answer, as for all new messages."""
+    found = undelivered.in_homes(call.tx, call.group.id)
+    if not found:
         raise Refusal(Text("Nothing of {group} waits to be posted again.", group=call.group.name))
-    count = sum(undelivered.resume(call.tx, address, call.at) for address in sorted(addresses))
-    again = Plural("{n} message is posted again.", "{n} messages are posted again.", n=count)
-    return Reply.of(again)
-
-
-def _advice(trouble: str, channel: ChannelRef) -> Text:
-    """What happened, and what to do about it."""
-    problem = Bold(Text("I cannot post in {channel}.", channel=channel))
-    match trouble:
-        case Hindrance.SHUT_OUT:
-            return Text("{problem} Invite me there.", problem=problem)
-        case Hindrance.ARCHIVED:
-            return Text("{problem} It is archived. Add another channel.", problem=problem)
-        case Hindrance.POSTS_ONLY:
-            return Text(
-                "{channel} is a forum, which takes no messages. Add another channel.", channel=channel
-            )
-        case Hindrance.NO_CHANNEL:
-            return Text("{channel} no longer exists. Add another channel.", channel=channel)
-        case Hindrance.DELETED:
-            return Text("Somebody deleted a message of mine in {channel}.", channel=channel)
-        case Hindrance.DOUBTFUL:
-            return Text(
-                "Did my message arrive in {channel}? Look there before you post it again.", channel=channel
-            )
-        case _:
-            return Text("I cannot post in {channel}: {trouble}.", channel=channel, trouble=trouble)
+    count = sum(
+        undelivered.resume(call.tx, address, call.at, trouble)
+        for address, is_given_up, trouble in found
+        if can_be_posted_again(trouble, is_given_up=is_given_up)
+    )
+    if not count:
+        address, is_given_up, trouble = found[0]
+        raise Refusal(explain(trouble, ChannelRef.parse(address), is_given_up=is_given_up))
+    return Reply.of(Plural("I try to post {n} message again.", "I try to post {n} messages again.", n=count))

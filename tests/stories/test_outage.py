@@ -43,6 +43,8 @@ async def test_hours_without_the_platform(world: World) -> None:
     assert (await ben.presses("Yes", on="P-1")).posts == []
     opened = await ana.says('/poll open "Meet weekly?" closes:"in 2 weeks"')
     assert "Console does not answer now. I post this there as soon as it does." in opened.text
+    assert opened.text.startswith("Not posted yet: Meet weekly?")
+    assert "Next try: in 2 seconds." in opened.text
     assert "Console does not answer. What I post there comes later." in (await ana.says("/inbox")).text
     assert (await cleo.says("/poll vote P-1 yes")).ok
     assert (await world.passes(hours=3)).posts == []

@@ -8,7 +8,9 @@ import pytest
 
 from bot.addresses import ChannelRef
 from bot.boundary import Reply
-from bot.jobs.outages import not_posted
+from bot.jobs.delivery import with_unposted
+from bot.ports import Unposted
+from bot.refusals import Hindrance
 from tests.surfaces.book import as_in_book, written
 from tests.world import Actor, World
 
@@ -60,7 +62,8 @@ async def test_posted_means_posted(world: World) -> None:
     people = await twelve(world)
     await people[0].says(f'/poll "{DRAFT}"')
     assert isinstance(world.answer, Reply)
-    shown = not_posted(world.answer, ChannelRef("slack", "T1", "wsis"), everywhere=True)
+    waits = Unposted(str(ChannelRef("slack", "T1", "wsis")), world.now, Hindrance.SHUT_OUT)
+    shown = with_unposted(world.answer, [waits], (), world.now, everywhere=True)
     as_in_book("waits", shown, question=DRAFT)
 
 

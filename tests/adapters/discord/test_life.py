@@ -9,7 +9,7 @@ from typing import Any
 from adapters.discord.requests import SEND
 from tests.adapters.discord import payloads
 from tests.adapters.discord.double import Fault
-from tests.adapters.discord.people import Somebody, text_of
+from tests.adapters.discord.people import Somebody, buttons, text_of
 from tests.adapters.discord.town import Town
 
 POSTS = f"/channels/{payloads.HOME}/messages"
@@ -137,9 +137,28 @@ async def test_a_home_that_is_closed_to_us_is_told_to_the_coordinator(town: Town
     await ana.uses("poll", question="Shall we meet?")
     await town.settles()
     told = await ana.uses("inbox", private=True)
-    assert f"I cannot post in <#{payloads.HOME}>." in told.text
-    assert "posted again" in (await ana.presses("Post again", told.data)).text
+    assert f"I may not write in <#{payloads.HOME}>. Allow Convenor to send messages there" in told.text
+    assert (await ana.presses("Post again", told.data)).text == "I try to post 1 message again."
     await town.shows("Shall we meet?")
+
+
+async def test_what_automod_blocks_is_not_posted(town: Town, ana: Somebody) -> None:
+    blocked = {"message": "Message was blocked by automatic moderation", "code": 200000}
+    town.discord.faults += [Fault(POSTS, 400, body=blocked, method="POST") for _ in range(2)]
+    why = f"Discord blocked my message in <#{payloads.HOME}>: “Message was blocked by automatic moderation"
+    asked = await ana.uses("poll", question="Shall we meet?")
+    assert asked.text.startswith(f"**Not posted:** Shall we meet?\n{why}")
+    assert [*buttons(asked.data)] == ["Cancel poll"]
+    told = await ana.uses("inbox", private=True)
+    assert why in told.text
+    assert why in (await ana.presses("Post again", told.data)).text, "no moderator has allowed it yet"
+    assert why not in (await ana.presses("Post again", told.data)).text
+    await town.shows("Shall we meet?")
+
+    town.discord.faults.append(Fault(POSTS, 400, body=blocked, method="POST"))
+    objected = await ana.uses("object", reason="Rude words")
+    assert "Not posted: “Rude words”" in objected.text
+    assert why in objected.text
 
 
 async def test_a_card_that_a_moderator_deleted_is_posted_again_when_that_is_wanted(
@@ -153,7 +172,7 @@ async def test_a_card_that_a_moderator_deleted_is_posted_again_when_that_is_want
     told = await ana.uses("inbox", private=True)
     assert "Somebody deleted a message of mine" in told.text
     assert len(town.discord.messages) == 1
-    assert "posted again" in (await ana.presses("Post again", told.data)).text
+    assert "post 1 message again" in (await ana.presses("Post again", told.data)).text
     await town.shows("1 of 1 voted")
     assert "deleted" not in (await ana.uses("inbox")).text
 

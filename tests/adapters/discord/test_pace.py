@@ -57,7 +57,9 @@ async def two_groups(town: Town) -> tuple[Somebody, Somebody]:
 async def test_one_channel_waits_and_the_others_go_on(town: Town) -> None:
     ana, ben = await two_groups(town)
     town.discord.faults.append(limit(f"/channels/{payloads.HOME}/messages", LIMITED))
-    await opened(ana, "Green tea?")
+    waits = await ana.uses("poll", question="Green tea?")
+    assert waits.text.startswith("**Not posted yet:** Green tea?")
+    assert f"<#{payloads.HOME}> did not take it yet. Next try: <t:" in waits.text
     await town.discord.until(lambda: not town.discord.faults)
     await opened(ben, "Black coffee?")
     await opened(ben, "With milk?")

@@ -1,0 +1,234 @@
+"""What became of a new message, in words: it is posted, it waits until some time, or it was refused.
+
+The answer to who posted it, and the inbox of coordinators, both take their words from here.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import re
+from collections.abc import Iterable, Sequence
+from dataclasses import replace
+from datetime import datetime, timedelta
+from math import ceil
+from typing import Final
+
+from bot.addresses import ChannelRef
+from bot.blocks import Block, Buttons, Paragraph, State
+from bot.boundary import Reply
+from bot.parse.spec import UNDO
+from bot.ports import Clock, Outage, Post, Store, T, Unavailable, Unposted, platform_name
+from bot.refusals import HELD, Hindrance, split_trouble
+from bot.text import Arg, At, Bold, Code, Plural, Text, Words, changed
+
+PATIENCE: Final = timedelta(seconds=1.5)
+"""How long an answer waits to see whether its messages could be posted."""
+_LOOK: Final = 0.05
+"""Seconds between two checks."""
+_POSTED: Final = Text("Posted:")
+_ALSO_POSTED: Final = re.compile(r"\w+ posted\b[^:]*: “\{\w+\}”")
+"""The other way in which an answer may say so: "Objection posted: “{reason}”"."""
+_IN_VAIN: Final = (Hindrance.NO_CHANNEL, Hindrance.POSTS_ONLY, Hindrance.ARCHIVED, Hindrance.UNFIT)
+
+
+async def with_delivery(
+    reply: Reply, posts: Sequence[Post], store: Store[T], clock: Clock, patience: timedelta
+) -> Reply:
+    """The answer, once we know what became of its new messages. Without `patience` they are sent after the answer:
+    then it only tells what is known to be in their way."""
+    began = clock.now()
+    places = {post: ChannelRef.parse(post.address) for post in posts if post.at <= began}
+    due = [post for post, place in places.items() if not (place.is_role or place.is_events)]
+    in_channels = [post for post in due if not places[post].is_private]
+
+    # An answer that would say "Posted" rather comes late than says less than we will know in a moment.
+    says_posted = any(_without_claim(block, Text("Not posted:")) != block for block in reply.blocks)
+    by, channels_by = began + patience, began + patience * (3 if says_posted else 1)
+
+    def look(tx: T) -> tuple[list[Outage], list[Unposted], bool]:
+        away = [each for each in tx.outages() if any(post.address.startswith(each.place) for post in due)]
+        unposted = [each for post in in_channels if (each := tx.unposted(post))]
+        private = (tx.unposted(post) for post in due if places[post].is_private)
+        is_open = is_tried(unposted, channels_by) or is_tried(private, by)
+        return away, unposted, is_open and not away
+
+    def is_tried(messages: Iterable[Unposted | None], end: datetime) -> bool:
+        """Whether one of them is tried between now and `end`."""
+        return clock.now() < end and any(
+            each and not each.trouble and (each.until is None or each.until < end) for each in messages
+        )
+
+    try:
+        away, unposted, is_open = await store.read(look)
+        while is_open:
+            await asyncio.sleep(_LOOK)
+            away, unposted, is_open = await store.read(look)
+    except Unavailable:
+        return reply  # What it says was stored.
+    if not patience:
+        unposted = [each for each in unposted if each.trouble or each.held or _outage_of(each, away)]
+    return with_unposted(reply, unposted, away, clock.now(), everywhere=len(unposted) == len(in_channels))
+
+
+def with_unposted(
+    reply: Reply, unposted: Sequence[Unposted], away: Sequence[Outage], at: datetime, *, everywhere: bool
+) -> Reply:
+    """ "Posted" means posted. `everywhere`: no channel has got anything."""
+    troubles = {each.address: trouble for each in unposted if (trouble := each.trouble or each.held)}
+    parked = {each.address for each in unposted if each.is_given_up}
+    waiting = {each.address: each for each in unposted if each.address not in troubles}
+    blocks = reply.blocks
+    if unposted and everywhere:
+        word = Text("Not posted:") if parked == troubles.keys() and not waiting else Text("Not posted yet:")
+        blocks = tuple(_without_claim(block, word) for block in blocks)
+    was_claimed = blocks != reply.blocks
+    notes = [
+        *(
+            explain(trouble, ChannelRef.parse(address), is_given_up=address in parked)
+            for address, trouble in troubles.items()
+        ),
+        *(_outage_note(outage, at) for outage in {each.platform: each for each in away}.values()),
+        *(
+            _waiting_note(each, at)
+            for each in waiting.values()
+            # A few seconds are only worth a word if the answer would have said "Posted".
+            if not _outage_of(each, away) and (was_claimed or (each.until or at) - at > timedelta(minutes=1))
+        ),
+    ]
+    if was_claimed and not waiting and (undo := _cancel_button(reply.blocks)):
+        # Nobody can vote yet, so the rest of the answer would mislead.
+        state = next(place for place, block in enumerate(blocks) if block != reply.blocks[place])
+        return replace(reply, blocks=(*blocks[: state + 1], *map(Paragraph, notes), undo))
+    return replace(reply, blocks=(*blocks, *map(Paragraph, notes)))
+
+
+def explain(trouble: str, channel: ChannelRef, *, is_given_up: bool) -> Text:
+    """Why a message was refused, and the cure on this platform. `is_given_up`: we do not try again by ourselves."""
+    hindrance, reason = split_trouble(trouble)
+    platform, is_slack = platform_name(channel.platform), channel.platform == "slack"
+    match hindrance:
+        case _ if hindrance in HELD and is_given_up:
+            return Text(
+                "I could not post in {channel} for a month. Let me post there first.", channel=channel
+            )
+        case Hindrance.SHUT_OUT if is_slack:
+            return Text(
+                "I am not in {channel}. Type {invite} there, and it comes by itself.",
+                channel=channel,
+                invite=Code("/invite @Convenor"),
+            )
+        case Hindrance.LOCKED if not is_slack:
+            return Text(
+                "A post in {channel} is locked. Unlock it, and my message comes by itself.", channel=channel
+            )
+        case Hindrance.SHUT_OUT | Hindrance.LOCKED:
+            return Text(
+                "I may not write in {channel}. Allow Convenor to send messages there, and it comes by itself.",
+                channel=channel,
+            )
+        case Hindrance.ARCHIVED:
+            return Text(
+                "{channel} is archived. Unarchive it, and my message comes by itself. Or add another channel.",
+                channel=channel,
+            )
+        case Hindrance.POSTS_ONLY:
+            return Text(
+                "{channel} is a forum, which takes no messages. Add another channel.", channel=channel
+            )
+        case Hindrance.NO_CHANNEL:
+            return Text("{channel} no longer exists. Add another channel.", channel=channel)
+        case Hindrance.BLOCKED:
+            return Text(
+                "{platform} blocked my message in {channel}: “{reason}”. Change the words, or ask a moderator.",
+                platform=platform,
+                channel=channel,
+                reason=reason,
+            )
+        case Hindrance.UNFIT:
+            return Text(
+                "{platform} does not take my message in {channel}: “{reason}”. Please tell my operator.",
+                platform=platform,
+                channel=channel,
+                reason=reason,
+            )
+        case Hindrance.CLOSED:
+            return Text("{channel} refuses my messages. Check that this address is right.", channel=channel)
+        case Hindrance.DELETED:
+            return Text("Somebody deleted a message of mine in {channel}.", channel=channel)
+        case Hindrance.DOUBTFUL:
+            return Text(
+                "Did my message arrive in {channel}? Look there before you post it again.", channel=channel
+            )
+        case _:
+            return Text("I cannot post in {channel}: {trouble}.", channel=channel, trouble=reason)
+
+
+def can_be_posted_again(trouble: str, *, is_given_up: bool) -> bool:
+    """Whether **Post again** can help, once the cure is done. In an archived channel we go on trying by ourselves."""
+    hindrance, _ = split_trouble(trouble)
+    return hindrance not in _IN_VAIN or (hindrance in HELD and is_given_up)
+
+
+def _outage_of(message: Unposted, away: Iterable[Outage]) -> Outage | None:
+    return next((each for each in away if message.address.startswith(each.place)), None)
+
+
+def _outage_note(outage: Outage, at: datetime) -> Text:
+    silent = Text(
+        "{platform} does not answer now. I post this there as soon as it does.", platform=outage.platform
+    )
+    return Text("{said} {sentence}", said=silent, sentence=_next_try(outage.until, at))
+
+
+def _waiting_note(message: Unposted, at: datetime) -> Text:
+    channel = ChannelRef.parse(message.address)
+    if message.until is None or message.until <= at:
+        return Text("It is on its way to {channel}.", channel=channel)
+    problem = Text("{channel} did not take it yet.", channel=channel)
+    return Text("{said} {sentence}", said=problem, sentence=_next_try(message.until, at))
+
+
+def _next_try(until: datetime, at: datetime) -> Words:
+    seconds = max(ceil((until - at).total_seconds()), 1)
+    if seconds > 90:
+        return Text("Next try: {at}.", at=At(until))
+    return Plural("Next try: in {n} second.", "Next try: in {n} seconds.", n=seconds)
+
+
+def _without_claim(block: Block, word: Text) -> Block:
+    """Puts `word` wherever the block says that something is posted."""
+
+    def within(arg: Arg) -> Arg:
+        match arg:
+            case Bold():
+                return Bold(within(arg.arg))
+            case Text():
+                return corrected(arg)
+            case _:
+                return arg
+
+    def corrected(text: Text) -> Text:
+        if text == _POSTED:
+            return word
+        if _ALSO_POSTED.fullmatch(text.source):
+            return Text(
+                "{word} {text}", word=word, text=Text("“{text}”", text=next(iter(text.args.values())))
+            )
+        return changed(text, {name: within(arg) for name, arg in text.args.items()})
+
+    match block:
+        case State(word=Text() as text):
+            return replace(block, word=corrected(text))
+        case Paragraph(text=Text() as text):
+            return replace(block, text=corrected(text))
+        case _:
+            return block
+
+
+def _cancel_button(blocks: Sequence[Block]) -> Buttons | None:
+    """The **Undo** of a question that was just asked."""
+    if not any(isinstance(block, State) and block.word == _POSTED for block in blocks):
+        return None
+    buttons = (button for block in blocks if isinstance(block, Buttons) for button in block.buttons)
+    undo = [replace(each, label=Text("Cancel poll")) for each in buttons if (UNDO, "yes") in each.values]
+    return Buttons(tuple(undo)) if undo else None
