@@ -12,7 +12,7 @@ from bot.commands import Need
 from bot.offers import form
 from bot.people import Group
 from bot.text import Bold, Link, Plural, Text, Words
-from bot.text.phrases import labelled, lines, said, who
+from bot.text.phrases import labelled, lines, marked, said, who
 from commands.objection.commands import Kind, Opinion, Resolution, State
 from commands.objection.views import says
 from commands.poll.api import ask_members, poll_button
@@ -53,11 +53,12 @@ def shown(comment: Objection, buttons: Iterable[Button]) -> tuple[Block, ...]:
 
 def voiced(comment: Objection) -> Words:
     """Who says it, for whom, and what they think of the text."""
-    name: Words = Text("{name}", name=Bold(who(comment.name)))
+    name: Words = Text("{name}", name=Bold(comment.author))
     if comment.poll_part:
         name = Text("{name} on part {part}", name=name, part=comment.poll_part)
     if comment.organisation:
-        name = Text("{name}, {organisation}", name=name, organisation=comment.organisation)
+        speaks_for = marked(comment.organisation, Text("not confirmed"))
+        name = Text("{name}, {organisation}", name=name, organisation=speaks_for)
     if comment.opinion:
         opinion = OPINIONS[Opinion(comment.opinion)]
         return Text("{name} ({opinion}): {reason}", name=name, opinion=opinion, reason=said(comment.text))

@@ -10,30 +10,32 @@ from bot.feature import Call
 from bot.refusals import Refusal
 from bot.text import Text, Words
 from bot.text.writer import PlainMarkup, write
-from commands.objection.commands import LIVE, Kind, Shown
+from commands.objection.commands import LIVE, Accept, Keep, Kind, Raise, Shown, Withdraw
 from commands.poll import api
+from storage import news
 from storage.groups import people, seats
-from storage.polls import objections
+from storage.polls import objections, rolls
 from storage.polls.objections import Objection
 from storage.polls.polls import Poll
 from storage.session import Session
 
 FEW = 5
-"""In a region with fewer members, its name would tell who it is."""
+"""In a region with fewer voters, its name would tell who it is."""
 
 
 def ways(call: Call[Session], poll: Poll) -> tuple[Suggestion, ...]:
     """As whom the caller can be shown. Empty where names belong to the process, or nothing can be kept in secret."""
     if call.web is None or not call.web.keeps_secrets or not api.can_be_nameless(poll) or poll.place is None:
         return ()
-    region = _region(call)
+    region = _region(call, poll)
     somebody = (Suggestion(Shown.REGION, _from(region)),) if region else ()
     return Suggestion(Shown.NAME, Text("My name")), *somebody, Suggestion(Shown.MEMBER, Text("A member"))
 
 
-def _region(call: Call[Session]) -> str:
-    """Of the caller, where enough others are from there."""
-    everybody = seats.sitting(call.tx, call.group.id)
+def _region(call: Call[Session], poll: Poll) -> str:
+    """Of the caller, where enough others from there could have objected."""
+    voters = {number for _, number in rolls.participants(call.tx, poll.part_of or poll.id)}
+    everybody = [seat for seat in seats.sitting(call.tx, call.group.id) if seat.number in voters]
     own = next(
         (seat.region for seat in everybody if call.seat_or_none and seat.number == call.seat.number), ""
     )
@@ -49,9 +51,9 @@ def must_be_possible(call: Call[Session], poll: Poll, shown: Shown) -> None:
         raise Refusal(Text("Here an objection needs your name."))
 
 
-def add(call: Call[Session], shown: Shown) -> int:
+def add(call: Call[Session], poll: Poll, shown: Shown) -> int:
     """Another number for the caller. Nothing leads from it to them."""
-    words = _from(_region(call)) if shown is Shown.REGION else Text("A member")
+    words = _from(_region(call, poll)) if shown is Shown.REGION else Text("A member")
     name = write(words, call.group.reader, PlainMarkup())
     return seats.add_guest(call.tx, call.group.id, people.add_expected(call.tx, name, call.at), name, call.at)
 
@@ -59,6 +61,7 @@ def add(call: Call[Session], shown: Shown) -> int:
 def keep_author(call: Call[Session], key: str, participant: int) -> None:
     assert call.web is not None, "it was offered"
     call.web.keep_secret(call.tx, key, str(participant))
+    news.write_though_invited(call.tx, call.person.id or 0)  # They have to hear the answer.
 
 
 def author(call: Call[Session], objection: Objection) -> int:
@@ -72,6 +75,24 @@ def own(call: Call[Session], poll: Poll, participant: int) -> Objection | None:
     """The one that this participant has raised without a name."""
     raised: Iterable[Objection] = (each for each in objections.of_poll(call.tx, poll.id) if each.nameless)
     return next((each for each in raised if author(call, each) == participant), None)
+
+
+def is_wanted(call: Call[Session], command: Raise) -> bool:
+    """Whether the caller objects without their name, or gives such an objection another text."""
+    poll = command.poll
+    if command.kind is not Kind.OBJECTION or call.seat_or_none is None:
+        return False
+    if command.shown is not Shown.NAME:
+        return True
+    return (
+        own(call, api.part_named(call, poll, command.part) if poll.parts else poll, call.seat.number)
+        is not None
+    )
+
+
+def is_meant(call: Call[Session], command: Accept | Keep | Withdraw) -> bool:
+    """Whether the caller acts on their own objection without a name."""
+    return command.objection.nameless and author(call, command.objection) == call.seat.number
 
 
 def must_not_double(call: Call[Session], poll: Poll, participant: int) -> None:

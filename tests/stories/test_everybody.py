@@ -92,14 +92,14 @@ async def test_a_letter_lists_each_organisation_once(world: World) -> None:
         assert (await world.person(f"head{number}").says(signs)).ok
     assert (await world.person("deputy").says('/poll sign P-1 organisation "network  16"')).ok
     assert (await ben.says("/poll sign P-1 myself")).ok
-    assert "Signed: 16 organisations, 1 person." in card(world)
+    assert "Signed: 16 organisations ⟦16 not confirmed⟧, 1 person." in card(world)
     assert "Nobody comments on a letter" in (await ben.says('/comment P-1 "Good"')).text
     assert (await ben.says('/poll strike P-1 "Network 16" "Spam"')).why is Why.NOT_ALLOWED
     await ana.says("/poll P-1")
     await ana.presses("Remove signature")
     assert isinstance(world.answer, Form)
     assert (await ana.fills(world.answer, name="network 16", reason="There is no such network.")).ok
-    assert "Signed: 15 organisations, 1 person." in card(world)
+    assert "Signed: 15 organisations ⟦15 not confirmed⟧, 1 person." in card(world)
     assert "Signature removed" in (await ana.says("/record show P-1")).text
     listed = (await ana.says("/poll P-1")).text
     assert listed.count("Network ") == 15

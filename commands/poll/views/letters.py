@@ -7,17 +7,20 @@ from collections.abc import Iterable, Sequence
 from bot import blocks
 from bot.blocks import Block, Button, Buttons, Heading, Paragraph
 from bot.commands import Need
-from bot.text import Bold, Plural, Text, Words, verbatim
-from bot.text.phrases import lines, said, who
+from bot.offers import undo
+from bot.text import Bold, Plural, Text, Words
+from bot.text.phrases import lines, marked, said, who
 from commands.poll.views import words
 from commands.poll.views.words import button
 from storage.polls.polls import Poll
-from storage.polls.signatures import EditedLetter, Removal, Signatory, Signed
+from storage.polls.signatures import EditedLetter, Organisation, Removal, Signatory, Signed
 
 
 def how_many(signed: Signed) -> Words:
     """ "41 organisations and 12 people signed."."""
-    organisations = Plural("{n} organisation", "{n} organisations", n=signed.organisations)
+    organisations: Words = Plural("{n} organisation", "{n} organisations", n=signed.organisations)
+    if left := signed.organisations - signed.confirmed:
+        organisations = marked(organisations, Plural("{n} not confirmed", "{n} not confirmed", n=left))
     people = Plural("{n} person", "{n} people", n=signed.people)
     if signed.organisations and signed.people:
         return Text("Signed: {organisations}, {people}.", organisations=organisations, people=people)
@@ -26,12 +29,34 @@ def how_many(signed: Signed) -> Words:
     return Text("Nobody has signed yet.")
 
 
-def listed(organisations: Sequence[Signatory], people: Sequence[Signatory], more: int) -> Iterable[Block]:
-    """`more` signed who are not among these."""
+def listed(organisations: Sequence[Organisation], people: Sequence[Signatory], more: int) -> Iterable[Block]:
+    """`more` signed who are not among these. Each kind has its own list: a person can take any name."""
     if organisations or people:
         yield Heading(Text("Signed by"))
-        names = [verbatim(each.organisation) for each in organisations] + [who(each.name) for each in people]
-        yield Paragraph(lines(*names, *((Text("And {k} more.", k=more),) if more else ())))
+    for label, names in (
+        (Text("Organisations:"), [*map(_organisation, organisations)]),
+        (Text("Members:"), [who(each.name) for each in people if not each.is_guest]),
+        (Text("Guests:"), [marked(who(each.name), Text("guest")) for each in people if each.is_guest]),
+    ):
+        if names:
+            yield Paragraph(lines(Text("{label}", label=Bold(label)), *names))
+    if more:
+        yield Paragraph(Text("And {k} more.", k=more))
+
+
+def _organisation(signed: Organisation) -> Words:
+    if signed.confirmed_by:
+        return marked(signed.name, Text("confirmed by {name}", name=who(signed.confirmer)))
+    if signed.domain:  # Anybody can buy a domain that looks right. So readers see which one it is.
+        return marked(signed.name, Text("confirmed by an address at {domain}", domain=signed.domain))
+    return marked(signed.name, Text("not confirmed"))
+
+
+def confirmed(poll: Poll, organisation: str) -> tuple[Block, ...]:
+    """To the facilitator who says so."""
+    back = button(poll, Text(""), "poll confirm", organisation=organisation)
+    text = Text("Confirmed: {organisation}. The letter shows your name beside it.", organisation=organisation)
+    return Paragraph(text), Buttons(undo(back.path, *back.values))
 
 
 def removed(removals: Iterable[Removal]) -> Iterable[Block]:
@@ -45,14 +70,18 @@ def sign_button(poll: Poll) -> Button:
     return button(poll, Text("Sign"), "poll sign")
 
 
-def signed(poll: Poll, organisation: str) -> tuple[Block, ...]:
+def signed(poll: Poll, organisation: str, *, is_confirmed: bool) -> tuple[Block, ...]:
     """To the person who did it."""
     text = Text("You signed for {organisation}.", organisation=Bold(organisation))
     if not organisation:
         text = Text("You signed, with your own name.")
     again = Text("If the letter changes, we ask you again by e-mail or here.")
     back = button(poll, Text("Take back"), "poll sign", whom="nobody")
-    return Paragraph(words.sentences(text, again)), Buttons((back,))
+    how = Text(
+        "It is shown as not confirmed. A facilitator confirms it, or an e-mail address of the organisation."
+    )
+    unconfirmed = (Paragraph(how),) if organisation and not is_confirmed else ()
+    return Paragraph(words.sentences(text, again)), *unconfirmed, Buttons((back,))
 
 
 def to_sign_again(letter: EditedLetter) -> Need:

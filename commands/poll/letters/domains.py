@@ -1,0 +1,31 @@
+"""Whether an e-mail address belongs to an organisation, as far as its name tells."""
+
+from __future__ import annotations
+
+import re
+from itertools import accumulate
+from typing import Final
+
+_SHORTEST: Final = 3
+_BELOW_COUNTRY: Final = frozenset(("ac", "co", "com", "edu", "go", "gob", "gouv", "gov", "net", "or", "org"))
+"""As in harbour.org.uk."""
+_FOR_EVERYBODY: Final = frozenset(
+    ("163", "126", "aol", "disroot", "duck", "fastmail", "free", "gmail", "gmx", "googlemail", "hey", "hotmail",
+     "icloud", "laposte", "live", "mail", "mailbox", "msn", "naver", "orange", "outlook", "posteo", "proton",
+     "protonmail", "riseup", "sina", "tuta", "tutanota", "web", "yahoo", "yandex", "zoho")
+)  # fmt: skip
+"""Anybody can have an address there."""
+
+
+def own_domain(organisation: str, address: str) -> str:
+    """The domain of the address, if it is named after the organisation: by its first words, or by its initials. Else
+    empty. `organisation` is folded. "harbour co-op" has harbour.example and mail.harbour-coop.org.uk, but not
+    harbour.evil.example."""
+    domain = address.rpartition("@")[2].casefold()
+    labels = domain.split(".")[:-1]
+    if len(labels) > 1 and labels[-1] in _BELOW_COUNTRY:
+        labels.pop()
+    owner = labels[-1].replace("-", "") if labels else ""
+    words = re.findall(r"\w+", organisation.removeprefix("the "))
+    names = {*accumulate(words), "".join(word[0] for word in words)}
+    return domain if len(owner) >= _SHORTEST and owner in names - _FOR_EVERYBODY else ""
