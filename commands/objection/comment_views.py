@@ -15,7 +15,7 @@ from bot.text import Bold, Link, Plural, Text, Words
 from bot.text.phrases import labelled, lines, marked, said, who
 from commands.objection.commands import Kind, Opinion, Resolution, State
 from commands.objection.views import says
-from commands.poll.api import ask_members, poll_button
+from commands.poll.api import ask_members, author, poll_button
 from storage.polls.comments import HiddenComments, WaitingText
 from storage.polls.objections import Objection
 from storage.polls.polls import Poll
@@ -53,7 +53,7 @@ def shown(comment: Objection, buttons: Iterable[Button]) -> tuple[Block, ...]:
 
 def voiced(comment: Objection) -> Words:
     """Who says it, for whom, and what they think of the text."""
-    name: Words = Text("{name}", name=Bold(comment.author))
+    name: Words = Text("{name}", name=Bold(author(comment)))
     if comment.poll_part:
         name = Text("{name} on part {part}", name=name, part=comment.poll_part)
     if comment.organisation:

@@ -9,6 +9,7 @@ from bot.blocks import Block, Heading, Paragraph
 from bot.feature import Call
 from bot.text import Bold, Text, Words
 from bot.text.phrases import lines, said
+from commands.poll.api import author
 from storage.polls import comments, polls
 from storage.polls.objections import Objection
 from storage.polls.polls import Poll
@@ -70,5 +71,5 @@ def differences(before: str, after: str) -> Iterator[tuple[str, str]]:
 
 
 def _because(comment: Objection) -> Words:
-    name, text = comment.author, said(comment.text)
+    name, text = author(comment), said(comment.text)
     return Text("Because of {id}, {name}: {text}", id=comment.short, name=name, text=text)

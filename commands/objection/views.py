@@ -13,7 +13,7 @@ from bot.people import Group
 from bot.text import Bold, Code, Plural, Text, Usual, Words, listing, verbatim
 from bot.text.phrases import labelled, lines, said, who
 from commands.objection.commands import Kind, Resolution, State
-from commands.poll.api import poll_button
+from commands.poll.api import author, poll_button
 from storage.polls.objections import Objection
 from storage.polls.polls import Poll
 
@@ -90,7 +90,7 @@ def shown(
 
 
 def _voiced(objection: Objection, part: str) -> Words:
-    name, seat, reason = Bold(objection.author), objection.stakeholder, said(objection.text)
+    name, seat, reason = Bold(author(objection)), objection.stakeholder, said(objection.text)
     if objection.kind == Kind.COMMENT:
         return Text("{who} comments: {reason}", who=name, reason=reason)
     if part:
@@ -102,7 +102,7 @@ def _voiced(objection: Objection, part: str) -> Words:
 
 def answer_on_list(objection: Objection) -> tuple[Block, ...]:
     name, reply = who(objection.answerer), said(objection.answer)
-    wrote = Text("{who} wrote: {reason}", who=objection.author, reason=said(objection.text))
+    wrote = Text("{who} wrote: {reason}", who=author(objection), reason=said(objection.text))
     return Paragraph(wrote), Paragraph(Text("Answer from {name}: {reply}", name=name, reply=reply))
 
 
@@ -114,8 +114,8 @@ def menu(objections: Sequence[Objection]) -> Select:
 
 def label(objection: Objection) -> Words:
     if part := objection.poll_part:
-        return Text("{part}, {who}: {reason}", part=part, who=objection.author, reason=said(objection.text))
-    return Text("{who}: {reason}", who=objection.author, reason=said(objection.text))
+        return Text("{part}, {who}: {reason}", part=part, who=author(objection), reason=said(objection.text))
+    return Text("{who}: {reason}", who=author(objection), reason=said(objection.text))
 
 
 # To the person who did it
@@ -157,7 +157,7 @@ def is_posted(reason: str, answerer: str, kind: Kind = Kind.OBJECTION) -> Words:
 
 def answered(objection: Objection, resolution: Resolution, reply: str) -> tuple[Block, ...]:
     """A proposal that changes is changed next."""
-    next_step = Text("{name} says if this resolves it.", name=objection.author)
+    next_step = Text("{name} says if this resolves it.", name=author(objection))
     sent = Paragraph(lines(Text("Answer sent: “{reply}”", reply=reply), next_step))
     if resolution is Resolution.STAYS:
         return (sent,)
@@ -202,7 +202,7 @@ def several_to_answer(whole: Poll, number: int) -> Need:
 
 
 def to_answer(objection: Objection) -> Need:
-    name, proposal = Bold(objection.author), objection.question
+    name, proposal = Bold(author(objection)), objection.question
     text = Text("{who} objects to “{proposal}”", who=name, proposal=proposal)
     if objection.kind == Kind.COMMENT:
         text = Text("{who} comments on “{proposal}”", who=name, proposal=proposal)
@@ -215,7 +215,7 @@ def to_answer(objection: Objection) -> Need:
 def from_list(comment: Objection, *, treats: bool) -> Need:
     """A comment from a mailing list. It keeps the outcome waiting."""
     where = MessageRef.parse(comment.heard_at).channel.channel.partition("@")[0]
-    word = Text("{who}, on {list}:", who=comment.author, list=where)
+    word = Text("{who}, on {list}:", who=author(comment), list=where)
     text = lines(labelled(word, said(comment.text)), verbatim(comment.question))
     treat = button(comment, Text("Treat as objection"), "objection treat")
     answer = button(comment, Text("Answer"), "objection answer")
@@ -234,7 +234,7 @@ def to_resolve(objection: Objection) -> Need:
 
 def to_change(objection: Objection) -> Need:
     """To the person who promised that the proposal changes, and has not edited it yet."""
-    word = Bold(Text("{name} agrees to your change.", name=objection.author))
+    word = Bold(Text("{name} agrees to your change.", name=author(objection)))
     text = Text("{word} Please edit the proposal: “{proposal}”", word=word, proposal=objection.question)
     return _need(objection, text, _edit(objection), _details(objection))
 
@@ -247,7 +247,7 @@ def overruled(objection: Objection) -> Need:
 
 def without_support(objection: Objection) -> Need:
     """To somebody who supports an objection that is not open any more."""
-    word = Bold(Text("{name} no longer objects.", name=objection.author))
+    word = Bold(Text("{name} no longer objects.", name=author(objection)))
     text = Text("{word} You supported this: {reason}", word=word, reason=said(objection.text))
     return _need(
         objection, text, _of_its_poll(objection, Text("Object"), "objection raise"), _details(objection)
@@ -273,7 +273,7 @@ def how_many_wait(number: int) -> Words:
 
 
 def was_raised(objection: Objection) -> Words:
-    return Text("{name} objects: {reason}", name=objection.author, reason=said(objection.text))
+    return Text("{name} objects: {reason}", name=author(objection), reason=said(objection.text))
 
 
 def was_answered(objection: Objection) -> Words:
@@ -282,7 +282,7 @@ def was_answered(objection: Objection) -> Words:
 
 
 def was_resolved(objection: Objection) -> Words:
-    return Text("For {name}, that resolves it.", name=objection.author)
+    return Text("For {name}, that resolves it.", name=author(objection))
 
 
 def was_overruled(objection: Objection) -> Words:

@@ -30,13 +30,13 @@ async def test_a_comment_from_outside_reaches_the_chair_and_gets_an_answer(world
     assert heard.text.startswith(
         "Comment posted: “Clocks drift”\nana is asked to answer.\nIt does not block."
     )
-    assert "zoe comments on “Publish the draft?”\nClocks drift" in (await ana.whispers("/me")).text
+    assert "zoe ⟦guest⟧ comments on “Publish the draft?”\nClocks drift" in (await ana.whispers("/me")).text
     await world.passes(days=14)
     declares = '/outcome P-1 "rough consensus" "Nobody objects."'
     assert "A comment has no answer yet.\n[1] Answer" in (await ana.says(declares)).text
     assert (await ana.says('/object O-1 answer "Section 4 says how." stays')).ok
     assert (
-        "zoe comments: Clocks drift\nAnswer from ana: Section 4 says how."
+        "zoe ⟦guest⟧ comments: Clocks drift\nAnswer from ana: Section 4 says how."
         in (await zoe.says("/object O-1 show")).text
     )
     assert (await zoe.says("/object O-1 resolved")).text == "Resolved. Thank you."

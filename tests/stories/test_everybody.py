@@ -52,8 +52,8 @@ async def test_eleven_comments_hold_the_next_call_until_each_has_its_answer(worl
     assert (await ana.says('/call "How styles cascade" like:P-1 text:"Layers come first."')).ok
     changed = (await ben.says("/poll P-3")).text
     assert (
-        "What changed since P-1\nWas: Layers come last.\nNow: Layers come first.\nBecause of O-1, reader1: Point 1"
-        in changed
+        "What changed since P-1\nWas: Layers come last.\nNow: Layers come first.\n"
+        "Because of O-1, reader1 ⟦guest⟧: Point 1" in changed
     )
     assert changed.count("Because of") == len(CHANGES)
 

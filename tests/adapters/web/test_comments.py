@@ -35,7 +35,7 @@ async def test_a_comment_from_outside_is_posted_by_a_link(site: Site) -> None:
     await founded(site, before='/poll "Written for the group?" closes:"in 9 days"')
     assert (await ana.says('/poll "Publish the draft?" closes:"in 5 days"')).ok
     assert "Comment posted" in (await writes(site, HOSTILE, press="Add a comment")).said
-    assert "Zoe Adler comments on “Publish the draft?”" in (await ana.whispers("/me")).text
+    assert "Zoe Adler ⟦guest⟧ comments on “Publish the draft?”" in (await ana.whispers("/me")).text
     page = await site.visitor().reads("/harmattan/O-1")
     assert HOSTILE in page.said
     assert "<script>" not in page.text
@@ -50,7 +50,7 @@ async def test_who_comments_from_outside_reads_the_answer_and_says_if_it_helps(s
     ).ok
     await writes(site, HOSTILE)
     page = await site.visitor().reads("/harmattan/comments?poll=P-1")
-    assert f"Zoe Adler, Harbour Co-op: {HOSTILE}" in page.said
+    assert f"Zoe Adler ⟦guest⟧, Harbour Co-op ⟦not confirmed⟧: {HOSTILE}" in page.said
     assert "zoe@example.org" not in page.text
     await site.world.passes(days=6)
     assert (await ana.says('/objection answer O-1 "Section 2 names them now." changes')).ok, (
