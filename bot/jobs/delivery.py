@@ -6,12 +6,11 @@ The answer to who posted it, and the inbox of coordinators, both take their word
 from __future__ import annotations
 
 import asyncio
-import re
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from datetime import datetime, timedelta
 from math import ceil
-from typing import Final
+from typing import Final, TypeGuard
 
 from bot.addresses import ChannelRef
 from bot.blocks import Block, Buttons, Paragraph, State
@@ -19,15 +18,14 @@ from bot.boundary import Reply
 from bot.parse.spec import UNDO
 from bot.ports import Clock, Outage, Post, Store, T, Unavailable, Unposted, platform_name
 from bot.refusals import HELD, Hindrance, split_trouble
-from bot.text import Arg, At, Bold, Code, Plural, Text, Words, changed
+from bot.text import At, Code, Plural, Text, Words
 
 PATIENCE: Final = timedelta(seconds=1.5)
 """How long an answer waits to see whether its messages could be posted."""
 _LOOK: Final = 0.05
 """Seconds between two checks."""
 _POSTED: Final = Text("Posted:")
-_ALSO_POSTED: Final = re.compile(r"\w+ posted\b[^:]*: “\{\w+\}”")
-"""The other way in which an answer may say so: "Objection posted: “{reason}”"."""
+"""An answer that says so is corrected, until a message has arrived."""
 _IN_VAIN: Final = (Hindrance.NO_CHANNEL, Hindrance.POSTS_ONLY, Hindrance.ARCHIVED, Hindrance.UNFIT)
 
 
@@ -42,7 +40,7 @@ async def with_delivery(
     in_channels = [post for post in due if not places[post].is_private]
 
     # An answer that would say "Posted" rather comes late than says less than we will know in a moment.
-    says_posted = any(_without_claim(block, Text("Not posted:")) != block for block in reply.blocks)
+    says_posted = any(map(_says_posted, reply.blocks))
     by, channels_by = began + patience, began + patience * (3 if says_posted else 1)
 
     def look(tx: T) -> tuple[list[Outage], list[Unposted], bool]:
@@ -77,11 +75,7 @@ def with_unposted(
     troubles = {each.address: trouble for each in unposted if (trouble := each.trouble or each.held)}
     parked = {each.address for each in unposted if each.is_given_up}
     waiting = {each.address: each for each in unposted if each.address not in troubles}
-    blocks = reply.blocks
-    if unposted and everywhere:
-        word = Text("Not posted:") if parked == troubles.keys() and not waiting else Text("Not posted yet:")
-        blocks = tuple(_without_claim(block, word) for block in blocks)
-    was_claimed = blocks != reply.blocks
+    is_wrong = bool(unposted) and everywhere and any(map(_says_posted, reply.blocks))
     notes = [
         *(
             explain(trouble, ChannelRef.parse(address), is_given_up=address in parked)
@@ -92,14 +86,25 @@ def with_unposted(
             _waiting_note(each, at)
             for each in waiting.values()
             # A few seconds are only worth a word if the answer would have said "Posted".
-            if not _outage_of(each, away) and (was_claimed or (each.until or at) - at > timedelta(minutes=1))
+            if not _outage_of(each, away) and (is_wrong or (each.until or at) - at > timedelta(minutes=1))
         ),
     ]
-    if was_claimed and not waiting and (undo := _cancel_button(reply.blocks)):
-        # Nobody can vote yet, so the rest of the answer would mislead.
-        state = next(place for place, block in enumerate(blocks) if block != reply.blocks[place])
-        return replace(reply, blocks=(*blocks[: state + 1], *map(Paragraph, notes), undo))
-    return replace(reply, blocks=(*blocks, *map(Paragraph, notes)))
+    if not is_wrong:
+        return replace(reply, blocks=(*reply.blocks, *map(Paragraph, notes)))
+    word = Text("Not posted:") if parked == troubles.keys() and not waiting else Text("Not posted yet:")
+    blocks: list[Block] = []
+    for place, block in enumerate(reply.blocks):
+        if _says_posted(block):
+            rest = reply.blocks[place + 1 :]
+            # If it was refused, nobody can vote: the rest of the answer would mislead.
+            blocks += (
+                replace(block, word=word),
+                *map(Paragraph, notes),
+                *(rest if waiting else _cancel_buttons(rest)),
+            )
+            break
+        blocks.append(block)
+    return replace(reply, blocks=tuple(blocks))
 
 
 def explain(trouble: str, channel: ChannelRef, *, is_given_up: bool) -> Text:
@@ -195,40 +200,12 @@ def _next_try(until: datetime, at: datetime) -> Words:
     return Plural("Next try: in {n} second.", "Next try: in {n} seconds.", n=seconds)
 
 
-def _without_claim(block: Block, word: Text) -> Block:
-    """Puts `word` wherever the block says that something is posted."""
-
-    def within(arg: Arg) -> Arg:
-        match arg:
-            case Bold():
-                return Bold(within(arg.arg))
-            case Text():
-                return corrected(arg)
-            case _:
-                return arg
-
-    def corrected(text: Text) -> Text:
-        if text == _POSTED:
-            return word
-        if _ALSO_POSTED.fullmatch(text.source):
-            return Text(
-                "{word} {text}", word=word, text=Text("“{text}”", text=next(iter(text.args.values())))
-            )
-        return changed(text, {name: within(arg) for name, arg in text.args.items()})
-
-    match block:
-        case State(word=Text() as text):
-            return replace(block, word=corrected(text))
-        case Paragraph(text=Text() as text):
-            return replace(block, text=corrected(text))
-        case _:
-            return block
+def _says_posted(block: Block) -> TypeGuard[State]:
+    return isinstance(block, State) and block.word == _POSTED
 
 
-def _cancel_button(blocks: Sequence[Block]) -> Buttons | None:
+def _cancel_buttons(blocks: Sequence[Block]) -> tuple[Buttons, ...]:
     """The **Undo** of a question that was just asked."""
-    if not any(isinstance(block, State) and block.word == _POSTED for block in blocks):
-        return None
     buttons = (button for block in blocks if isinstance(block, Buttons) for button in block.buttons)
     undo = [replace(each, label=Text("Cancel poll")) for each in buttons if (UNDO, "yes") in each.values]
-    return Buttons(tuple(undo)) if undo else None
+    return (Buttons(tuple(undo)),) if undo else ()

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime
 
-from bot.blocks import Block, Button, Buttons, Facts, Heading, Option, Paragraph, Select, Small, button
+from bot.blocks import Block, Button, Buttons, Facts, Heading, Option, Paragraph, Select, Small, State, button
 from bot.boundary import Reply
 from bot.charters import OVERRIDE, Charter, Terms
 from bot.offers import NO
@@ -221,4 +221,4 @@ def asks(group: Group, rules: Charter) -> Reply:
 
 def proposed(poll: str, rules: Charter) -> Reply:
     decides = Text("{poll} decides about {rules}.", poll=poll, rules=rules_name(rules))
-    return Reply.of(labelled(Text("Posted:"), decides))
+    return Reply((State(Text("Posted:"), decides),))

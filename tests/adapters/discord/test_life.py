@@ -155,11 +155,6 @@ async def test_what_automod_blocks_is_not_posted(town: Town, ana: Somebody) -> N
     assert why not in (await ana.presses("Post again", told.data)).text
     await town.shows("Shall we meet?")
 
-    town.discord.faults.append(Fault(POSTS, 400, body=blocked, method="POST"))
-    objected = await ana.uses("object", reason="Rude words")
-    assert "Not posted: “Rude words”" in objected.text
-    assert why in objected.text
-
 
 async def test_a_card_that_a_moderator_deleted_is_posted_again_when_that_is_wanted(
     town: Town, ana: Somebody
