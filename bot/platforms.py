@@ -54,7 +54,7 @@ class Services(Generic[T]):
     vault: Vault
     clock: Clock
     serve: Callable[[str, str, Serve], None]
-    """(method, path, function): the HTTP server calls the function for this path. Raises Trouble if the
+    """(method, path, function): the HTTP server calls the function for this path. Raises SettingsError if the
     server could not start."""
     report: Callable[[str, Callable[[], Awaitable[str]]], None] = lambda name, trouble: None
     """(name, function): `/readyz` calls the function, which returns what is wrong, or nothing."""
@@ -77,6 +77,6 @@ class Platform(Protocol[T]):
         ...
 
     async def run(self, services: Services[T]) -> None:
-        """Serves until it is cancelled, and connects again by itself. Raises Trouble if a setting is
+        """Serves until it is cancelled, and connects again by itself. Raises SettingsError if a setting is
         missing."""
         ...

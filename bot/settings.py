@@ -364,7 +364,7 @@ def _from_toml(file: Path) -> tuple[dict[str, Any], list[str]]:
 
 
 def _flat(written: Mapping[str, Any], prefix: str = "") -> Iterator[tuple[str, Any]]:
-    """`[slack] bot_token` becomes `slack.bot_token`."""
+    """The key "bot_token" under "[slack]" becomes "slack.bot_token"."""
     for key, value in written.items():
         if isinstance(value, dict):
             yield from _flat(value, f"{prefix}{key}.")

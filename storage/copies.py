@@ -28,7 +28,7 @@ NOTED, COPY = "entry", "copy"
 LENGTH = 160
 """Characters of the line: it is written over again and again."""
 _UNIT = timedelta(minutes=1)
-"""Of the mark: the `user_version` in the header of an SQLite file, which has 31 bits."""
+"""Of the mark: the user version in the header of an SQLite file, which has 31 bits."""
 _EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 
 

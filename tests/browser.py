@@ -28,6 +28,17 @@ REQUIRED = "CONVENOR_REQUIRE_CHROMIUM"
 _PATIENCE = 60
 """Seconds for it to start, and to show what is expected."""
 expect.set_options(timeout=1000 * _PATIENCE)
+_OPTIONS = (
+    "--headless=new", "--disable-gpu", "--disable-dev-shm-usage", "--no-first-run", "--hide-scrollbars",
+    # What Chromium loads for a person, and not for a page, is half of its work.
+    "--no-startup-window", "--disable-background-networking", "--disable-component-update", "--disable-extensions",
+    "--disable-component-extensions-with-background-pages", "--disable-default-apps", "--disable-sync",
+    "--disable-field-trial-config", "--disable-breakpad",
+    "--disable-features=" + ",".join((
+        "WebUIOmniboxPopup", "WebUIOmniboxAimPopup", "WebUIOmniboxFullPopup", "InitialWebUI", "PreloadTopChromeWebUI",
+        "SpareRendererForSitePerProcess", "Translate", "OptimizationHints", "MediaRouter",
+    )),
+)  # fmt: skip
 
 
 @frozen
@@ -78,10 +89,8 @@ def running(folder: Path) -> Iterator[str]:
         pytest.skip("Pages are tested in chromium, and there is none on the PATH. Install it to run this.")
     # Chromium does not start as root with its protection.
     root = ("--no-sandbox",) if os.geteuid() == 0 else ()
-    options = ("--headless=new", *root, "--disable-gpu", "--disable-dev-shm-usage", "--no-first-run",
-               "--hide-scrollbars")  # fmt: skip
     process = subprocess.Popen(
-        [program, *options, "--remote-debugging-port=0", f"--user-data-dir={folder}", "about:blank"],
+        [program, *_OPTIONS, *root, "--remote-debugging-port=0", f"--user-data-dir={folder}"],
         stdout=subprocess.DEVNULL,
         stderr=subprocess.DEVNULL,
     )

@@ -43,7 +43,7 @@ class Mode(StrEnum):
 
 
 def manifest(specs: Mapping[str, Spec], settings: Settings, mode: Mode | None) -> str:
-    """As JSON, to be pasted whole. Raises Trouble."""
+    """As JSON, to be pasted whole. Raises SettingsError."""
     if mode is None:
         http = settings.slack_app_token is None and settings.slack_signing_secret is not None
         mode = Mode.HTTP if http else Mode.SOCKET

@@ -74,7 +74,7 @@ class Server:
 
     def serve(self, method: str, path: str, answer: Serve) -> None:
         """From now on `answer` is asked at this path; `/in/*` means all below it that nobody else answers. Raises
-        Trouble where the server could not start."""
+        SettingsError where the server could not start."""
         if not self._free:
             raise SettingsError(
                 f"Port {self.port} of {self.host} cannot be used, perhaps because another program has it."

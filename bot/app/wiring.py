@@ -136,7 +136,7 @@ def platforms(settings: Settings, clock: Clock) -> tuple[Platform[Session], ...]
 
 
 def manifest(name: str, settings: Settings, mode: str | None) -> str:
-    """What a platform must know about our commands. Raises Trouble."""
+    """What a platform must know about our commands. Raises SettingsError."""
     if name == "slack":
         from adapters.slack.manifest import Mode
         from adapters.slack.manifest import manifest as of_slack
@@ -156,7 +156,7 @@ def commands() -> Mapping[str, Spec]:
 
 async def run(settings: Settings, url: str, say: Callable[[str], None], greet: Callable[[str], None]) -> None:
     """Serves all configured platforms until it is cancelled. If one ends, the others go on. `say` tells the
-    operator what is wrong, `greet` where its pages are. Raises StorageTrouble, and Trouble when no platform
+    operator what is wrong, `greet` where its pages are. Raises StorageTrouble, and SettingsError when no platform
     is left."""
     from adapters.web.alerts import alert
     from adapters.web.platform import WebPlatform
@@ -243,7 +243,7 @@ def fresh(folder: Path) -> Callable[[Mapping[str, Gateway], Clock], App]:
 
 async def play_in_browser(folder: Path, port: int, opened: Callable[[str], None]) -> None:
     """Serves the playground to this machine until it is cancelled. Calls `opened` with its address. Raises
-    Trouble."""
+    SettingsError."""
     from adapters.web.playground import Playground
     from adapters.web.server import Server
 

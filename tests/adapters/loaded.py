@@ -1,15 +1,16 @@
 """The program, loaded once and started often: loading it takes ten times as long as most of what tests
 do with it.
 
-A process that has imported everything and done nothing waits at a socket. Each start forks it: the new
-process gets the words, folder, environment and streams of whoever asked, and does what `python -m bot`
-does from there. It is a process of its own, with its own signals and exit code. What a test says of the
-interpreter's own start (what is imported when, the locale) needs a real start.
+A process that has imported everything, and has compiled what most starts need, waits at a socket.
+Each start forks it: the new process gets the words, folder, environment and streams of whoever asked, and does
+what `python -m bot` does from there. It is a process of its own, with its own signals and exit code. What a test
+says of the interpreter's own start (what is imported when, the locale) needs a real start.
 """
 
 from __future__ import annotations
 
 import asyncio
+import atexit
 import gc
 import json
 import os
@@ -18,6 +19,7 @@ import signal
 import socket
 import subprocess
 import sys
+import tempfile
 from collections.abc import Mapping, Sequence
 from importlib import import_module
 from pathlib import Path
@@ -104,14 +106,26 @@ class Loaded:
 
 
 _NEEDED = (
-    "bot.app.cli", "bot.app.wiring", "storage.health", "adapters.console.feed", "adapters.console.session",
-    "adapters.console.stage", "adapters.discord.platform", "adapters.slack.platform", "adapters.web.server",
+    "bot.app.cli", "bot.app.check", "bot.app.export", "storage.health", "storage.migrate", "adapters.console.feed",
+    "adapters.console.session", "adapters.console.window", "adapters.discord.platform", "adapters.slack.platform",
+    "adapters.web.platform", "adapters.web.playground", "adapters.web.server", "apscheduler.schedulers.asyncio",
+    "alembic.command", "psycopg",
 )  # fmt: skip
 
 
 def _load() -> None:
+    """Statements, patterns and texts are made when they are first used. The demo uses most of them."""
+    gc.disable()
     for module in _NEEDED:
         import_module(module)
+    from adapters.console import demo
+    from bot.app.wiring import fresh
+    from bot.system import VirtualClock
+
+    with tempfile.TemporaryDirectory() as folder:
+        build, clock = fresh(Path(folder)), VirtualClock(demo.START)
+        asyncio.run(demo.show(build, clock, lambda shown: None, pauses=False, bold=False))
+    gc.enable()
     gc.collect()
     gc.freeze()
 
@@ -167,17 +181,35 @@ def _become(message: dict[str, object], streams: Sequence[int]) -> list[str]:
     os.environ.clear()
     os.environ.update(environment)
     os.chdir(str(message["folder"]))
+    tempfile.tempdir = None  # It is looked up again, in this environment.
+    signal.signal(signal.SIGINT, signal.default_int_handler)  # Shells have it ignored in the background.
     for number, stream in enumerate(streams):
         os.dup2(stream, number)
         os.close(stream)
+    # Python remembers what kind of file each of its streams was.
+    sys.stdin, sys.stdout, sys.stderr = (
+        os.fdopen(number, mode, buffering, encoding="utf-8", closefd=False)
+        for number, mode, buffering in ((0, "r", -1), (1, "w", -1), (2, "w", 1))
+    )
     return words
 
 
+def _leave(codes: list[int]) -> None:
+    """The last thing at the end. Python would now free each object that was loaded, which takes longer than most
+    commands."""
+    if codes:
+        sys.stdout.flush()
+        sys.stderr.flush()
+        os._exit(codes[0])
+
+
 if __name__ == "__main__":
+    _codes: list[int] = []
+    atexit.register(_leave, _codes)
     _load()
     with socket.socket(fileno=int(sys.argv[1])) as _door:
         _words = _serve(_door)
     from bot.app.cli import main
 
     sys.argv = ["convenor", *_words]
-    sys.exit(main())
+    _codes.append(main())

@@ -10,11 +10,12 @@ import subprocess
 import sys
 import tempfile
 from collections.abc import Iterator, Mapping, Sequence
-from contextlib import suppress
-from functools import cache
+from contextlib import contextmanager, suppress
+from functools import cache, partial
 from pathlib import Path
 from typing import IO, Any
 
+from bot.frozen import frozen
 from tests.adapters.loaded import Loaded, Started
 
 ROOT = Path(__file__).parent.parent.parent
@@ -65,6 +66,37 @@ def started(
     with Path(os.devnull).open("r+b") as nothing:
         streams = (nothing.fileno(), (out or nothing).fileno(), err.fileno())
         return _loaded().start(words, folder, env, streams)
+
+
+@frozen
+class Piped:
+    """A running program, and our ends of its streams."""
+
+    process: Started
+    stdin: IO[str]
+    stdout: IO[str]
+    stderr: IO[str]
+
+
+@contextmanager
+def piped(*words: str | Path, folder: Path, terminal: int | None = None, **more: str) -> Iterator[Piped]:
+    """Starts it in `folder`, and kills it at the end if it still runs. `more` is environment. With `terminal`, that
+    is each of its streams."""
+    (reads, keys), (out, writes), (err, complains) = os.pipe(), os.pipe(), os.pipe()
+    theirs = (reads, writes, complains)
+    streams = theirs if terminal is None else (terminal,) * 3
+    process = _loaded().start([*map(str, words)], folder, environment(folder, **more), streams)
+    for end in theirs:
+        os.close(end)
+    text = partial(os.fdopen, encoding="utf-8", buffering=1)
+    with text(keys, "w") as stdin, text(out) as stdout, text(err) as stderr:
+        try:
+            yield Piped(process, stdin, stdout, stderr)
+        finally:
+            if process.returncode is None:
+                with suppress(ProcessLookupError):
+                    process.kill()
+                process.finish(LONGEST)
 
 
 @cache

@@ -5,12 +5,11 @@ from __future__ import annotations
 import ctypes
 import os
 import re
-import shutil
 import signal
 import sqlite3
 import subprocess
 import tomllib
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 from pathlib import Path
@@ -21,7 +20,7 @@ from bot.app import check
 from bot.ports import Finding
 from storage.database import Database, head_version
 from storage.migrate import upgrade
-from tests.adapters.program import ROOT, WORDS, convenor, environment
+from tests.adapters.program import ROOT, WORDS, convenor, environment, piped
 
 HEAVY = {"sqlalchemy", "sqlmodel", "pydantic", "prompt_toolkit", "alembic", "asyncio", "babel", "apscheduler"}
 TEA = "ana: /group create Tea\nana: /member join government\n"
@@ -278,36 +277,15 @@ def test_check_tells_rows_that_refer_to_nothing(tmp_path: Path) -> None:
 # How it ends
 
 
-@pytest.fixture
-def running(tmp_path: Path) -> Iterator[subprocess.Popen[str]]:
-    """A console that waits for its next line, on a database in `tmp_path`. Ctrl-C ends it also where these tests
-    run in the background, in which shells have it ignored."""
-    before = signal.signal(signal.SIGINT, signal.default_int_handler)
-    with subprocess.Popen(
-        [*WORDS, "console", "--as", "ana"], cwd=tmp_path, env=environment(tmp_path), text=True,
-        stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.PIPE,
-    ) as process:  # fmt: skip
-        assert process.stdin is not None
-        assert process.stdout is not None
-        process.stdin.write("/group create Tea\n")
-        process.stdin.flush()
-        while "Tea is ready" not in process.stdout.readline():
-            assert process.poll() is None
-        signal.signal(signal.SIGINT, before)
-        yield process
-        process.kill()
-
-
 @pytest.mark.parametrize("number", [signal.SIGINT, signal.SIGTERM, signal.SIGHUP])
-def test_a_signal_ends_it_quietly_and_the_database_is_free(
-    number: signal.Signals, running: subprocess.Popen[str], tmp_path: Path
-) -> None:
-    second = convenor("console", folder=tmp_path)
-    told(second, "Another Convenor is running")
-    running.send_signal(number)
-    assert running.wait(timeout=60) == 128 + number
-    assert running.stderr is not None
-    assert running.stderr.read() == ""
+def test_a_signal_ends_it_quietly_and_the_database_is_free(number: signal.Signals, tmp_path: Path) -> None:
+    with piped("console", "--as", "ana", folder=tmp_path) as running:
+        running.stdin.write("/group create Tea\n")
+        assert any("Tea is ready" in line for line in running.stdout)
+        told(convenor("console", folder=tmp_path), "Another Convenor is running")
+        running.process.send_signal(number)
+        assert running.process.finish(60) == 128 + number
+        assert running.stderr.read() == ""
     after = convenor("console", "--as", "ana", folder=tmp_path, typed="/group show\n")
     assert (after.returncode, after.stderr) == (0, "")
     assert "Tea" in after.stdout
@@ -318,33 +296,21 @@ def test_a_signal_leaves_nothing_of_a_play_behind(tmp_path: Path) -> None:
     work.mkdir()
     play = tmp_path / "long.play"
     play.write_text(TEA + "ana: /group show\n" * 5000)
-    with subprocess.Popen(
-        [*WORDS, "play", str(play)], cwd=work, env=environment(work), text=True,
-        stdout=subprocess.PIPE, stderr=subprocess.PIPE,
-    ) as process:  # fmt: skip
-        assert process.stdout is not None
-        process.stdout.readline()
-        process.send_signal(signal.SIGTERM)
-        _, complaints = process.communicate(timeout=60)
-    assert (process.returncode, complaints) == (128 + signal.SIGTERM, "")
+    with piped("play", play, folder=work) as running:
+        running.stdout.readline()
+        running.process.terminate()
+        running.stdout.read()
+        assert (running.process.finish(60), running.stderr.read()) == (128 + signal.SIGTERM, "")
     assert list(work.iterdir()) == []
 
 
-@pytest.mark.skipif(shutil.which("sh") is None, reason="needs a shell")
 def test_who_stops_reading_hears_no_complaint(tmp_path: Path) -> None:
     play = tmp_path / "a.play"
     play.write_text(TEA + "ana: /group show\n" * 5000)  # More than a pipe holds.
-    program = " ".join(WORDS)
-    script = f"{{ {program} play a.play; echo $? >&2; }} | head -n 1"
-    done = subprocess.run(
-        ["sh", "-c", script],
-        cwd=tmp_path,
-        env=environment(tmp_path),
-        capture_output=True,
-        text=True,
-        check=True,
-    )
-    assert done.stderr == f"{128 + signal.SIGPIPE}\n"
+    with piped("play", play, folder=tmp_path) as running:
+        running.stdout.readline()
+        running.stdout.close()
+        assert (running.process.finish(60), running.stderr.read()) == (128 + signal.SIGPIPE, "")
 
 
 @pytest.mark.skipif(not Path("/dev/full").exists(), reason="there is no /dev/full here")

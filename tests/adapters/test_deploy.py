@@ -15,7 +15,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.adapters.program import ROOT, WORDS, environment, free_port
+from tests.adapters.program import ROOT, WORDS, environment, free_port, piped
 
 DEPLOY = ROOT / "docs" / "deploy"
 CONTAINER, UNIT = DEPLOY / "Containerfile", DEPLOY / "convenor.service"
@@ -62,6 +62,7 @@ def answers(run: Run) -> None:
     ends = time.monotonic() + PATIENCE
     while run(listed("HEALTHCHECK")) != 0:
         assert time.monotonic() < ends, "it does not answer"
+        time.sleep(0.5)  # Each look is a program that starts.
     assert run([*listed("ENTRYPOINT"), "check"]) == 0
 
 
@@ -127,12 +128,10 @@ def test_systemd_can_end_it(tmp_path: Path) -> None:
     assert program == "/srv/convenor/.venv/bin/convenor"
     assert service["WorkingDirectory"] == f"/var/lib/{service['StateDirectory']}", "all else is read-only"
     assert (service["ProtectSystem"], "ReadWritePaths" in service) == ("strict", False)
-    env = environment(tmp_path, CONVENOR_WEB_PORT=str(free_port()))
-    with subprocess.Popen([*WORDS, *words], cwd=tmp_path, env=env, stdout=subprocess.PIPE) as process:
-        assert process.stdout is not None
-        assert any(b"http://" in line for line in process.stdout)  # It answers from then on.
-        process.terminate()
-        assert process.wait() == int(service["SuccessExitStatus"])
+    with piped(*words, folder=tmp_path, CONVENOR_WEB_PORT=str(free_port())) as running:
+        assert any("http://" in line for line in running.stdout)  # It answers from then on.
+        running.process.terminate()
+        assert running.process.finish(PATIENCE) == int(service["SuccessExitStatus"])
 
 
 @pytest.mark.skipif(shutil.which("systemd-analyze") is None, reason="there is no systemd")

@@ -10,7 +10,7 @@ import json
 import sqlite3
 import sys
 from contextlib import closing
-from datetime import datetime
+from datetime import datetime, timedelta
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any
@@ -19,8 +19,12 @@ import sqlalchemy as sa
 
 from adapters.console.play import perform
 from adapters.console.script import read_script
-from storage import called, outages
+from bot.addresses import AccountRef
+from bot.daily import MAILED
+from bot.ports import SentLetter
+from storage import called, letters, outages
 from storage.database import Database
+from storage.groups import mailing_lists
 from storage.migrate import upgrade
 from storage.vault import StoredVault
 from tests.stories.linking import bind, code_of
@@ -53,10 +57,14 @@ async def _add_the_rest(world: World) -> None:
     await StoredVault(world.app.store, "secret").put("slack", "T1", "token")
     await world.app.store.write(lambda tx: called.add(tx, 1, 2))
     await world.app.store.write(lambda tx: outages.begin(tx, "slack:T1/", "no route", world.now, world.now))
+    await world.app.store.write(lambda tx: mailing_lists.ask(tx, "tea@example.org", "c0de", 1, 1, world.now))
+    reader, until = AccountRef(MAILED, "", "1da"), world.now + timedelta(days=30)
+    letter = SentLetter("m4rk", reader, (), "", world.now, until)
+    await world.app.store.write(lambda tx: letters.keep(tx, letter))
 
 
-def write(name: str) -> None:
-    """Writes `databases/NAME.json`."""
+def write(file: Path) -> None:
+    """Writes all rows as JSON. Raises AssertionError, which names the tables that are still empty."""
     with TemporaryDirectory() as folder:
         path = Path(folder) / "filled.db"
         at = asyncio.run(make(path))
@@ -74,7 +82,7 @@ def write(name: str) -> None:
         parts.append(
             f'"{table}": [\n' + ",\n".join(json.dumps(row, ensure_ascii=False) for row in rows) + "\n]"
         )
-    (FOLDER / f"{name}.json").write_text("{\n" + ",\n".join(parts) + "\n}\n", encoding="utf-8")
+    file.write_text("{\n" + ",\n".join(parts) + "\n}\n", encoding="utf-8")
 
 
 def _rows(database: sqlite3.Connection, table: str) -> list[Any]:
@@ -120,4 +128,6 @@ def _fill(connection: sa.Connection, table: sa.Table, columns: list[str], *rows:
 
 
 if __name__ == "__main__":
-    write(sys.argv[1])
+    if len(sys.argv) != 2:
+        sys.exit("Name the release: python -m tests.storage.filled 0.2.0")
+    write(FOLDER / f"{sys.argv[1]}.json")

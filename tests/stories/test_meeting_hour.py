@@ -6,7 +6,10 @@ import re
 from datetime import UTC, datetime, timedelta
 
 from bot.boundary import Form
+from bot.people import SpeakerOrder
 from bot.refusals import Why
+from commands.meeting.speaking_order import floor_of
+from storage.speeches import Speech
 from tests.stories.assembly import CIVIL, GOVERNMENT, PRIVATE, four, seated
 from tests.world import Heard, World
 
@@ -165,3 +168,20 @@ async def test_the_backup_leads_while_the_facilitator_is_away(world: World) -> N
     assert "Next speaker" in (await backup.presses("Open meeting")).text
     assert (await backup.says("/meeting next")).ok
     assert (await dan.says("/meeting next")).why is Why.NOT_ALLOWED
+
+
+def test_nobody_overtakes_who_was_named_as_the_next_speaker() -> None:
+    def asked(number: int, group: str, *, turn: int = 0, is_next: bool = False) -> Speech:
+        return Speech(
+            id=number,
+            meeting_id=1,
+            participant=number,
+            topic=1,
+            is_next=is_next,
+            turn=turn,
+            name="",
+            stakeholder=group,
+        )
+
+    speeches = [asked(1, "a", turn=1), asked(2, "a", is_next=True), asked(3, "b")]
+    assert [each.participant for each in floor_of(speeches, SpeakerOrder.FAIR, 1).waiting] == [2, 3]

@@ -17,6 +17,7 @@ from bot.boundary import Reader, View
 from bot.ports import Unsearchable
 from bot.refusals import Fate, GatewayError, Hindrance
 from bot.text import Text, When, verbatim
+from tests.adapters.slack import published
 from tests.adapters.slack.conftest import free_port
 from tests.adapters.slack.loopback import BOT_TOKEN, TEAM, Fault, Loopback
 
@@ -243,6 +244,7 @@ async def test_votes_by_stakeholder_group_are_a_chart_or_lines(
     assert len(slack.called("chat.postMessage")) == 4
 
 
+@published.needed
 async def test_user_groups_move_with_the_turns_and_are_notified(
     slack: Loopback, gateway: SlackGateway
 ) -> None:

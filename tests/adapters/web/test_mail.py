@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-import subprocess
 from datetime import UTC, datetime
 from pathlib import Path
 
@@ -16,7 +15,7 @@ from bot.refusals import GatewayError
 from bot.settings import Settings
 from bot.system import VirtualClock
 from storage.session import Session
-from tests.adapters.program import WORDS, environment, free_port
+from tests.adapters.program import free_port, piped
 from tests.adapters.web.site import Site
 from tests.adapters.web.test_door import founded, joins
 from tests.world import START
@@ -88,15 +87,7 @@ async def test_the_calendar_of_members_has_the_link_and_that_of_the_public_has_n
 
 
 def test_the_start_says_why_there_is_no_e_mail(tmp_path: Path) -> None:
-    env = environment(
-        tmp_path, CONVENOR_WEB_PORT=str(free_port()), CONVENOR_SMTP_URL="smtp://127.0.0.1:25",
-        CONVENOR_MAIL_FROM="bot@example.org",
-    )  # fmt: skip
-    with subprocess.Popen(
-        [*WORDS, "run"], cwd=tmp_path, env=env, text=True, stdout=subprocess.PIPE, stderr=subprocess.PIPE
-    ) as process:
-        assert process.stdout is not None
-        assert process.stderr is not None
-        assert process.stdout.readline() == "Convenor serves the web. Ctrl-C ends it.\n"
-        assert "nobody can join or vote by e-mail. Set CONVENOR_SECRET_KEY." in process.stderr.readline()
-        process.terminate()
+    mail = {"CONVENOR_SMTP_URL": "smtp://127.0.0.1:25", "CONVENOR_MAIL_FROM": "bot@example.org"}
+    with piped("run", folder=tmp_path, terminal=None, CONVENOR_WEB_PORT=str(free_port()), **mail) as running:
+        assert running.stdout.readline() == "Convenor serves the web. Ctrl-C ends it.\n"
+        assert "nobody can join or vote by e-mail. Set CONVENOR_SECRET_KEY." in running.stderr.readline()

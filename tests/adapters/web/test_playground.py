@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import asyncio
-import subprocess
 from collections.abc import AsyncIterator
 from datetime import UTC, datetime
 from pathlib import Path
@@ -20,7 +19,7 @@ from adapters.web.playground import STORIES, TOLD, read_story
 from bot.app.wiring import fresh, play_in_browser
 from bot.settings import read_settings
 from bot.system import VirtualClock
-from tests.adapters.program import WORDS, environment, free_port
+from tests.adapters.program import free_port, piped
 from tests.browser import Browser, faults, overflow
 
 MONDAY = datetime(2026, 12, 7, 9, tzinfo=UTC)
@@ -39,14 +38,9 @@ async def playground(tmp_path: Path) -> AsyncIterator[str]:
 
 
 def test_it_says_at_once_that_it_prepares(tmp_path: Path) -> None:
-    env = environment(tmp_path, CONVENOR_WEB_PORT=str(free_port()))
-    with subprocess.Popen(
-        [*WORDS, "run"], cwd=tmp_path, env=env, text=True, stdout=subprocess.PIPE
-    ) as process:
-        assert process.stdout is not None
-        assert process.stdout.readline() == "Preparing a group to play with…\n"
-        assert "you can try it here: http://127.0.0.1:" in process.stdout.readline()
-        process.terminate()
+    with piped("run", folder=tmp_path, CONVENOR_WEB_PORT=str(free_port())) as running:
+        assert running.stdout.readline() == "Preparing a group to play with…\n"
+        assert "you can try it here: http://127.0.0.1:" in running.stdout.readline()
 
 
 @pytest.mark.parametrize("language", STORIES)
