@@ -28,16 +28,17 @@ REQUIRED = "CONVENOR_REQUIRE_CHROMIUM"
 _PATIENCE = 60
 """Seconds for it to start, and to show what is expected."""
 expect.set_options(timeout=1000 * _PATIENCE)
+_UNUSED = (
+    "WebUIOmniboxPopup", "WebUIOmniboxAimPopup", "WebUIOmniboxFullPopup", "InitialWebUI", "PreloadTopChromeWebUI",
+    "SpareRendererForSitePerProcess", "Translate", "OptimizationHints", "MediaRouter",
+)  # fmt: skip
 _OPTIONS = (
     "--headless=new", "--disable-gpu", "--disable-dev-shm-usage", "--no-first-run", "--hide-scrollbars",
     # What Chromium loads for a person, and not for a page, is half of its work.
     "--no-startup-window", "--disable-background-networking", "--disable-component-update", "--disable-extensions",
     "--disable-component-extensions-with-background-pages", "--disable-default-apps", "--disable-sync",
     "--disable-field-trial-config", "--disable-breakpad",
-    "--disable-features=" + ",".join((
-        "WebUIOmniboxPopup", "WebUIOmniboxAimPopup", "WebUIOmniboxFullPopup", "InitialWebUI", "PreloadTopChromeWebUI",
-        "SpareRendererForSitePerProcess", "Translate", "OptimizationHints", "MediaRouter",
-    )),
+    f"--disable-features={','.join(_UNUSED)}",
 )  # fmt: skip
 
 
