@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping
 
 from adapters.web.rendering import Renderer, hidden
-from bot.blocks import Block, Buttons, Select, in_chat
+from bot.blocks import Block, Button, Buttons, More, Option, Select, in_chat
 from bot.boundary import Form, Reader
 from bot.engine import ENGINE_PATHS
 from bot.offers import PICK
@@ -13,6 +14,7 @@ from bot.parse.forms import MOST_FIELDS, MOST_SUGGESTIONS
 from bot.parse.spec import ADDED, Spec
 from bot.parse.token import MOST as LONGEST_TOKEN
 from bot.parse.token import pack, unpack, unpack_pick
+from bot.system import new_key
 from bot.text.plain import plain
 from bot.text.writer import PlainMarkup, write
 from tests.adapters.discord.fits import check_discord, check_discord_form
@@ -33,7 +35,6 @@ LONGEST_CHOICE = 100
 
 
 def check_blocks(blocks: tuple[Block, ...], reader: Reader, specs: Mapping[str, Spec]) -> None:
-    assert plain(blocks, reader).strip(), "a message without words"
     assert len(blocks) <= MOST_BLOCKS
     buttons = [button for block in in_chat(blocks) if isinstance(block, Buttons) for button in block.buttons]
     assert len(buttons) <= MOST_BUTTONS
@@ -46,9 +47,35 @@ def check_blocks(blocks: tuple[Block, ...], reader: Reader, specs: Mapping[str, 
         check_command(label, button.path, dict(button.values), specs)
     for select in (block for block in blocks if isinstance(block, Select)):
         check_select(select, reader, specs)
-    check_slack(blocks, reader)
-    check_discord(blocks, reader)
-    assert Renderer(reader=reader, hidden=hidden(once="k3y")).cards(blocks)
+    if (seen := (reader, *map(_without_keys, blocks))) not in _drawn:
+        assert plain(blocks, reader).strip(), "a message without words"
+        check_slack(blocks, reader)
+        check_discord(blocks, reader)
+        assert Renderer(reader=reader, hidden=hidden(once="k3y")).cards(blocks)
+        _drawn.add(seen)
+
+
+_drawn: set[tuple[object, ...]] = set()
+"""Messages that fit every platform. Most stories show the same ones, so each is drawn once."""
+_KEY = re.compile(rf"[\w-]{{{len(new_key())}}}")
+
+
+def _without_keys(part: Block | Button | Option) -> object:
+    """What tells it from others. Keys are new in each story, and all are equally long."""
+    match part:
+        case Buttons():
+            return tuple(map(_without_keys, part.buttons))
+        case More():
+            return tuple(map(_without_keys, (part.button, *part.blocks)))
+        case Button():
+            return part.label, part.path, part.style, part.about, _KEY.sub("key", str(part.values))
+        case Select():
+            options = tuple(map(_without_keys, part.options))
+            return part.label, part.path, part.param, part.most, options, _KEY.sub("key", str(part.values))
+        case Option():
+            return part.label, part.about, _KEY.sub("key", part.value)
+        case _:
+            return part
 
 
 def check_command(label: str, path: str, given: Mapping[str, str], specs: Mapping[str, Spec]) -> None:

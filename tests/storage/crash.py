@@ -10,6 +10,7 @@ id, the answer), in `FOLDER/posted` each message that reached the platform (its 
 from __future__ import annotations
 
 import asyncio
+import gc
 import os
 import signal
 import subprocess
@@ -18,6 +19,7 @@ import time
 from collections import Counter, deque
 from dataclasses import dataclass
 from datetime import datetime, timedelta
+from importlib import import_module
 from itertools import count
 from pathlib import Path
 
@@ -129,6 +131,8 @@ def born(url: str, folder: Path, life: int) -> int:
 def main(url: str, folder: Path, instances: int, pauses: list[float]) -> None:
     """On a busy machine short lives end before they have begun: then longer ones follow."""
     Database.folder = folder
+    import_module("apscheduler.schedulers.asyncio")  # Once for all lives.
+    gc.freeze()
     lives, living = count(), deque[int]()
     for number, seconds in enumerate((*pauses, *LONGER)):
         if number >= len(pauses) and len(lines(folder / "accepted")) > ENOUGH:

@@ -17,6 +17,9 @@ from tests.stories.assembly import CIVIL, GOVERNMENT, entries, seated
 from tests.stories.copying import backed_up, restored
 from tests.world import World
 
+pytestmark = pytest.mark.usefixtures("tmp_path")
+"""Each story has a file of its own, since it puts another one in its place."""
+
 
 async def test_a_result_from_after_the_backup_is_voted_on_again(world: World) -> None:
     ana, ben, cleo = await seated(world, ana=GOVERNMENT, ben=GOVERNMENT, cleo=CIVIL)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import shutil
 from collections.abc import AsyncIterator
 from pathlib import Path
 
@@ -13,7 +14,8 @@ from tests.adapters.discord.town import Kept, Town, TownClock
 
 
 @pytest.fixture
-async def town(tmp_path: Path) -> AsyncIterator[Town]:
+async def town(tmp_path: Path, sqlite_template: Path) -> AsyncIterator[Town]:
+    shutil.copyfile(sqlite_template, tmp_path / "town.db")
     discord = Discord()
     await discord.start()
     town = Town(discord, tmp_path, Kept(), TownClock())

@@ -9,7 +9,7 @@ from __future__ import annotations
 import json
 import os
 import re
-from functools import cache, lru_cache
+from functools import cache
 from pathlib import Path
 from typing import Any
 
@@ -60,7 +60,7 @@ def faults(method: str, path: str, body: Any) -> list[str]:
     return list(_faults(method, template, json.dumps(body)))
 
 
-@lru_cache(maxsize=256)
+@cache
 def _faults(method: str, path: str, body: str) -> tuple[str, ...]:
     """Looking through all our commands takes seconds, and each start of the bot sends them."""
     validator = _validator(method, path)

@@ -91,8 +91,8 @@ async def bot(slack: Loopback, tmp_path: Path) -> AsyncIterator[Bot]:
 
 
 @pytest.fixture
-async def rig(slack: Loopback, database_url: str) -> AsyncIterator[Rig]:
-    async with rigged(slack, database_url) as rig:
+async def rig(slack: Loopback, story_url: str) -> AsyncIterator[Rig]:
+    async with rigged(slack, story_url) as rig:
         yield rig
 
 
