@@ -1,4 +1,4 @@
-"""What becomes of typed lines: `python -m tests.lines [--only WORD] [--all]`.
+"""What becomes of typed lines: `python -m tests.lines [FILE] [--only WORD] [--all]`.
 
 Plays each line of tests/engine/lines.tsv on a copy of the state that it names, and lists those that are not right. The
 head of that file describes its columns. What was done is read from the record, and from the answer.
@@ -80,7 +80,8 @@ class Played:
 class Table:
     lines: tuple[Line, ...]
     steps: Mapping[str, tuple[str, ...]]
-    """What makes each state: `ana: /poll "Adopt?"`, or `=group` for all steps of another one."""
+    """What makes each state: `ana: /poll "Adopt?"`, `=group` for all steps of another one, `+3d` or `+70min` for time
+    that passes."""
 
     def by_state(self) -> Mapping[str, Sequence[Line]]:
         found: defaultdict[str, list[Line]] = defaultdict(list)
@@ -117,9 +118,12 @@ async def play(table: Table, state: str, lines: Sequence[Line], folder: Path) ->
     before = folder / "state.db"
     async with _opened(before, start) as world:
         for who, text in table.steps_to(name):
+            if who.startswith("+"):
+                await world.passes(**{"days" if who.endswith("d") else "minutes": int(who.strip("+dmin"))})
+                continue
             heard = await world.person(who).says(text, CHANNEL)
             assert heard.ok, f"The state {name} cannot be made: {who}: {text}\n{heard.text}"
-        seen = len(await _entries(world))
+        seen, start = len(await _entries(world)), world.now
     with closing(sqlite3.connect(before)) as database:
         # Only this file is copied. What stands in the log beside it goes into it first.
         database.execute("PRAGMA wal_checkpoint(TRUNCATE)")
@@ -193,8 +197,9 @@ async def _main(arguments: Sequence[str]) -> None:
     parser = argparse.ArgumentParser(prog="python -m tests.lines", description=(__doc__ or "").split("\n")[0])
     parser.add_argument("--only", default="", metavar="WORD", help="lines that have this word")
     parser.add_argument("--all", action="store_true", help="lists the lines that are right, too")
+    parser.add_argument("file", nargs="?", type=Path, default=TABLE, help="another table")
     given = parser.parse_args(arguments)
-    table = read()
+    table = read(given.file)
     count: Counter[Verdict] = Counter()
     for state, lines in table.by_state().items():
         wanted = [line for line in lines if given.only in f"{line.id} {line.who}: {line.text}"]

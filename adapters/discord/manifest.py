@@ -81,7 +81,7 @@ def _option(param: Param) -> dict[str, Any]:
         case Choice() as choice:
             labels = dict(choice.labels)
             made["choices"] = [_choice(each.value, labels.get(each)) for each in labels or choice.of]
-        case Record() | Person() | Moment():
+        case Record() | Person() | Moment(lasts=None):
             made["autocomplete"] = True
         case Line() | Lines() | Parsed():
             made["max_length"] = min(param.kind.most, OPTION_TEXT)

@@ -20,6 +20,7 @@ from typing import Final
 
 from bot.commands import Choice, Flag, Lines, Many, Person, Record
 from bot.frozen import frozen
+from bot.moments.checks import is_time
 from bot.parse.corrections import (
     belongs_nowhere,
     misnamed,
@@ -28,7 +29,6 @@ from bot.parse.corrections import (
     without_commas,
 )
 from bot.parse.date_ranges import with_range
-from bot.parse.dates import is_time, with_dates_apart
 from bot.parse.doubtful_dates import dated_text, with_end
 from bot.parse.free_words import WordPlacer
 from bot.parse.lists import read_list
@@ -53,6 +53,7 @@ from bot.parse.word_kinds import (
     takes_some_words,
     takes_text,
     takes_time,
+    with_dates_apart,
 )
 from bot.refusals import Fault
 from bot.text import Code, Text
@@ -521,7 +522,7 @@ class _Line:
     def _left_over(self) -> list[Fault]:
         """What is told about these words, if no place is found for them after all."""
         left = self._left
-        if left and self._placer.add_hour(joined(left)):
+        if left and self._placer.add_time(left):
             return []
         # With other faults or unknown names, nobody can say how the line should read.
         if self._faults or any(word.name for word in left):

@@ -8,12 +8,12 @@ from typing import Final
 
 from bot.commands import Choice, Line, Lines, Many
 from bot.frozen import frozen
-from bot.parse.dates import REPEATS, is_date
+from bot.moments.checks import REPEATS, is_date
 from bot.parse.spec import GROUP, SURE, Param, Spec
 from bot.parse.synonyms import BEGINS, ENDS, PEOPLE
 from bot.parse.tokenizer import SHORT_ID, Word, join_list, quote, quoted
 from bot.parse.values import BadValue
-from bot.parse.word_kinds import is_mention, is_text, takes_text
+from bot.parse.word_kinds import is_mention, is_text, takes_text, with_dates_apart
 from bot.refusals import Fault, Refusal
 from bot.text import Code, Text, Words, listing, verbatim
 
@@ -150,7 +150,8 @@ def as_line(spec: Spec, given: Mapping[str, str]) -> str:
 def _value(param: Param, value: str) -> str:
     """In quotes where it needs them, or where a text could be a person or a date."""
     is_text = isinstance(param.kind, Line | Lines)
-    return quoted(value) if is_text and (value.startswith("@") or is_date(value)) else quote(value)
+    is_parted = len(with_dates_apart([Word(value)])) > 1
+    return quoted(value) if is_parted or (is_text and (value[:1] == "@" or is_date(value))) else quote(value)
 
 
 def _free_texts(spec: Spec, given: Mapping[str, str]) -> list[Param]:

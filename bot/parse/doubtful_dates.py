@@ -9,7 +9,7 @@ from typing import Final
 
 from bot.commands import Choice, Moment
 from bot.frozen import frozen
-from bot.parse.dates import ABOUT, UNTIL, is_date, is_length, is_rhythm, is_time
+from bot.moments.checks import ABOUT, UNTIL, is_date, is_length, is_rhythm, is_time
 from bot.parse.spec import Param, Spec
 from bot.parse.tokenizer import Word
 from bot.parse.word_kinds import LONGEST_DATE, joined, longest_time, phrase_of, takes_rhythm

@@ -12,8 +12,20 @@ from itertools import takewhile
 from typing import Final
 
 from bot.commands import Flag, Lines, Many, Moment, Record
+from bot.moments.checks import (
+    BOUNDS,
+    OF,
+    REPEATS,
+    SINCE,
+    is_date,
+    is_hour,
+    is_misspelt_date,
+    is_rhythm,
+    is_time,
+    lacks_day,
+)
 from bot.moments.chosen_zones import chosen_zone
-from bot.parse.dates import BOUNDS, OF, REPEATS, SINCE, is_date, is_hour, is_misspelt_date, is_rhythm, is_time
+from bot.moments.periods import Period, read_period
 from bot.parse.lists import read_list
 from bot.parse.spec import GROUP, SURE, Param, Spec
 from bot.parse.synonyms import LITTLE_WORDS
@@ -117,7 +129,11 @@ class WordPlacer:
         once, often = self._for_date(phrase.partition(" ")[0].casefold()), self.only(takes_rhythm)
         if often is not None and is_rhythm(phrase):
             return often
-        return once if once is not None and is_date(phrase) else None
+        if once is None or not is_value(once, phrase):
+            return None
+        return (
+            once if once.required or not self._for_choice(phrase) else None
+        )  # `edit 90 minutes` is a length.
 
     def for_time_behind(self, phrase: str) -> Param | None:
         """The same behind other words: `Hall 2 friday` is no hour of Friday. `2 days before christmas` is one date."""
@@ -133,11 +149,19 @@ class WordPlacer:
         param = self._for_date("")
         return param if param is not None and is_misspelt_date(phrase) else None
 
-    def add_hour(self, phrase: str) -> bool:
-        """Adds an hour to the day that is given already: `tomorrow "call" at 9:00`. Returns whether it could."""
+    def add_time(self, words: Sequence[Word]) -> bool:
+        """Adds an hour to the day that is given already: `tomorrow "call" at 9:00`. Or more times to choose from:
+        `"monday 9:00" "friday 10:00"`. Returns whether it could."""
+        phrase = joined(words)
         for param in filter(takes_time, self._spec.params):
-            whole = f"{self.given.get(param.name, '')} {phrase}"
-            if param.name in self.given and is_hour(phrase) and is_value(param, whole):
+            if param.name not in self.given:
+                continue
+            whole = f"{self.given[param.name]} {phrase}"
+            if all(is_text(word) and re.search(r"\d", word.text) for word in words) and not is_hour(phrase):
+                whole = join_list((self.given[param.name], *(word.text for word in words)))
+            elif not lacks_day((read_period(phrase) or Period(phrase)).start):
+                continue
+            if is_value(param, whole):
                 self.given[param.name] = whole
                 return True
         return False
@@ -314,7 +338,8 @@ class WordPlacer:
             return 1
         param = self.for_time(items[0]) or self._for_choice(items[0])
         if param is None:
-            param = self.text_asked_for() or self.only(takes_name)
+            guest = self.only(takes_name, takes_people) if self._spec.is_about_thing else None
+            param = guest or self.text_asked_for() or self.only(takes_name)
         if param is None:
             return 0
         self.given[param.name] = items[0]
@@ -460,7 +485,7 @@ class WordPlacer:
             return 0
         moves = isinstance(param.kind, Moment) and param.kind.moves
         whole = phrase_of(words[: taken + 1])  # `by 2 days` is more than `2 days`.
-        phrase = whole if moves and is_date(whole) else phrase_of(rest[:taken])
+        phrase = whole if moves and is_value(param, whole) else phrase_of(rest[:taken])
         if takes_time(param) and rest[0].text.casefold() in OF and is_date(whole):
             phrase = whole  # `fin de mes`
         self.given[param.name] = ", ".join(people(rest)[0]) or phrase

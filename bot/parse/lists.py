@@ -11,7 +11,7 @@ from collections.abc import Callable, Sequence
 from typing import Final
 
 from bot.frozen import frozen
-from bot.parse.dates import CHINESE, is_date
+from bot.moments.checks import CHINESE, is_date
 from bot.parse.tokenizer import split_list
 from bot.text.vocabulary import pattern
 

@@ -1,23 +1,37 @@
-"""When something comes that may come again: "friday", "friday 15:00", "every tuesday"."""
+"""When something is: "friday 15:00", "every tuesday", "14:00-15:30", "one hour later". Asks where that is unclear."""
 
 from __future__ import annotations
 
+import re
 from contextlib import suppress
+from dataclasses import replace
 from datetime import datetime, timedelta
 from typing import Final
 
 from bot.boundary import Reader
+from bot.commands import Moment
+from bot.feature import Call
 from bot.frozen import frozen
 from bot.moments import Ambiguous, NoSuchDay, Purpose, Unreadable, read_moment
+from bot.moments.checks import is_date, is_rhythm, lacks_day, without_pm
+from bot.moments.lengths import in_units, is_duration
+from bot.moments.moves import Move
+from bot.moments.periods import Period, read_period
 from bot.moments.rhythm import NoRhythm, Rhythm, first, read_rhythm, settled
 from bot.moments.rules import Freq
-from bot.parse.dates import is_date, is_rhythm, without_pm
-from bot.parse.resolver import which_moment
+from bot.moments.zones import rules_of
+from bot.parse.values import BadValue, checked_length
+from bot.parse.word_kinds import times_in
+from bot.ports import T
 from bot.refusals import Misread, Refusal, in_the_past, malformed, no_such_day
 from bot.text import At, Code, Day, Text, Words, alternatives, verbatim
+from bot.text.catalog import day_and_month
 from bot.text.vocabulary import pattern
 
 FARTHEST: Final = timedelta(days=366 * 5)
+_FIGURES: Final = r"\d\s*[./-]\s*\d"
+"""A date such as 01/02: nobody knows which number is the month."""
+BEFORE_PERIOD: Final = r"^(?:{by}|{to}|on|{until}|till|{before}|{for})\s+"
 _OF_MONTH: Final = r"\b{of the month}\b"
 
 _LATER: Final = ("12:00", "17:00", "21:00")
@@ -30,21 +44,101 @@ class Schedule:
 
     due: datetime
     exact: bool
+    typed: str
     rhythm: Rhythm | None = None
+    minutes: int | None = None
+    """How long it lasts, if that was said."""
+
+
+def moment_in(typed: str, reader: Reader, now: datetime, purpose: Purpose) -> datetime:
+    """Raises BadValue, whose cause is what the grammar raised."""
+    try:
+        return _moment(typed, reader, now, purpose)
+    except Ambiguous as ambiguous:
+        raise BadValue(*which_moment(ambiguous, reader)) from ambiguous
+    except NoSuchDay as missing:
+        raise BadValue(no_such_day(typed)) from missing
+    except Unreadable as unread:
+        if meant := without_pm(typed):
+            raise BadValue(Text("Do you mean {day}?", day=meant), ((verbatim(meant), meant),)) from unread
+        example = Code(Text("friday 15:00"))
+        text = Text("I do not understand the date “{typed}”. Try {example}.", typed=typed, example=example)
+        raise BadValue(text) from unread
+
+
+def which_moment(ambiguous: Ambiguous, reader: Reader) -> tuple[Text, tuple[tuple[Words, str], ...]]:
+    """The question which moment is meant, and its answers for buttons."""
+    spellings = [spelling for spelling, _ in ambiguous.readings]
+    ats = [reading.at for _, reading in ambiguous.readings]
+    labels: list[Words]
+    if any(" " in spelling for spelling in spellings):
+        labels = [Text("{at}", at=At(at)) for at in ats]
+    elif re.search(_FIGURES, ambiguous.text):
+        labels = [
+            verbatim(day_and_month(at.astimezone(rules_of(reader.zone)), reader.language)) for at in ats
+        ]
+    else:
+        labels = [Text("{day}", day=Day(at)) for at in ats]
+    answers = tuple(zip(labels, spellings, strict=True))
+    if len(answers) > 2:
+        period = pattern(BEFORE_PERIOD).sub("", ambiguous.text)
+        return Text("Which day do you mean by “{period}”?", period=period), answers
+    return Text("Do you mean {first} or {second}?", first=labels[0], second=labels[1]), answers
+
+
+def with_present(call: Call[T], kind: Moment, typed: str, thing: object) -> str:
+    """What was typed, with what it leaves out taken from the `thing` that moves. Raises BadValue for two meanings."""
+    if not kind.moves or not (present := getattr(thing, kind.moves, None)):
+        return typed
+    minutes = getattr(thing, "lasts", None)
+    move = Move(present=present, now=call.at, zone=call.reader.zone, purpose=kind.purpose, minutes=minutes)
+    first, *others = meanings = move.meanings(typed)
+    if not others:
+        return first
+    labels: list[Words] = []
+    for period in filter(None, map(read_period, meanings)):
+        starts, n = At(moment_in(period.start, call.reader, call.at, kind.purpose)), period.minutes
+        labels.append(Text("{starts}, {n} minutes", starts=starts, n=n) if n else Text("{at}", at=starts))
+    raise BadValue(Text("Which one do you mean?"), tuple(zip(labels, meanings, strict=False)))
+
+
+def read_schedules(call: Call[T], kind: Moment, typed: str) -> Schedule | tuple[Schedule, ...]:
+    """The value of a moment that `lasts`. An hour alone is on the day before it: `thursday 14:00 or 16:00`. Raises
+    BadValue and Refusal."""
+    times, found = (kind.several and times_in(typed)) or (typed,), list[Schedule]()
+    for place, each in enumerate(times):
+        period = read_period(each) or Period(each)
+        start, minutes = period.start, period.minutes
+        if found and lacks_day(start):
+            start = f"{found[-1].due.astimezone(rules_of(call.reader.zone)):%Y-%m-%d} {start}"
+        if minutes == 0 and not is_duration(" ".join(each.split()[-2:])):
+            raise BadValue(Text("It would end before it begins. Try {example}.", example=Code("14:00-15:30")))
+        if minutes is not None and kind.lasts:
+            checked_length(minutes, kind.lasts)
+        if in_units(start)[:1] == ("now",):
+            found.append(Schedule(call.at, exact=True, typed=start, minutes=minutes))
+            continue
+        try:
+            found.append(
+                replace(read_schedule(start, call.reader, call.group.zone, call.at), minutes=minutes)
+            )
+        except Refusal as refusal:  # Who chooses what was meant keeps the length, and the other times.
+            before, after = times[:place], times[place + 1 :]
+            meant = [(words, str(Period(one, minutes))) for words, one in refusal.faults[0].answers]
+            answers = tuple((words, "\n".join((*before, one, *after))) for words, one in meant)
+            raise BadValue(refusal.text, answers) from refusal
+    return tuple(found) if kind.several else found[0]
 
 
 def read_schedule(typed: str, reader: Reader, zone: str, at: datetime) -> Schedule:
     """What was typed, from `at` on. What repeats keeps the clock of `zone`. Raises Refusal."""
     try:
-        due = _moment(typed, reader, at, Purpose.START)
-    except Ambiguous as ambiguous:
-        text, answers = which_moment(ambiguous, reader)
-        raise malformed("when", text, *answers) from ambiguous
-    except NoSuchDay as missing:
-        raise malformed("when", no_such_day(typed)) from missing
-    except Unreadable as unread:
+        due = moment_in(typed, reader, at, Purpose.START)
+    except BadValue as bad:
+        if bad.answers or isinstance(bad.__cause__, NoSuchDay):
+            raise malformed("when", bad.text, *bad.answers) from bad
         if is_date(typed) and not is_rhythm(typed):  # "viernes 5", where the 5th is no Friday
-            raise _not_understood() from unread
+            raise _not_understood() from bad
         return _repeated(typed, zone, at)
     if due <= at:
         raise _once_or_always(typed, zone, at) or _later(typed, reader, at) or in_the_past("when", due)
@@ -52,7 +146,7 @@ def read_schedule(typed: str, reader: Reader, zone: str, at: datetime) -> Schedu
         raise asked
     if due - at > FARTHEST:
         raise malformed("when", Text("{due} is more than 5 years away. Choose an earlier time.", due=due))
-    return Schedule(due, _has_hour(typed, reader, at, due))
+    return Schedule(due, _has_hour(typed, reader, at, due), typed)
 
 
 def _once_or_always(typed: str, zone: str, at: datetime) -> Refusal | None:
@@ -103,10 +197,6 @@ def _repeated(typed: str, zone: str, at: datetime) -> Schedule:
     try:
         rhythm = read_rhythm(typed, zone)
     except NoRhythm as unread:
-        if meant := without_pm(typed):
-            raise malformed(
-                "when", Text("Do you mean {day}?", day=meant), (verbatim(meant), meant)
-            ) from unread
         raise _not_understood() from unread
     except Misread as misread:
         raise malformed("when", misread.text, *misread.answers) from misread
@@ -117,4 +207,4 @@ def _repeated(typed: str, zone: str, at: datetime) -> Schedule:
     due = first(rhythm, zone, at)
     if due is None:
         raise malformed("when", Text("That never comes. Choose a day that the calendar has."))
-    return Schedule(due, bool(rhythm.parts.hours), settled(rhythm, zone, due))
+    return Schedule(due, bool(rhythm.parts.hours), typed, settled(rhythm, zone, due))

@@ -6,9 +6,9 @@ import re
 from collections.abc import Callable, Sequence
 from typing import Final
 
-from bot.commands import Choice, Line, Lines, Moment, Parsed
+from bot.commands import Choice, Flag, Length, Line, Lines, Moment, Parsed
+from bot.moments.checks import ABOUT, BOUNDS, OF, UNTIL, is_date, is_rhythm, is_time
 from bot.parse.date_ranges import is_clear
-from bot.parse.dates import ABOUT, BOUNDS, OF, UNTIL, is_date, is_rhythm, is_time
 from bot.parse.free_words import LONGEST_CHOICE, WordPlacer
 from bot.parse.spec import Param
 from bot.parse.synonyms import LITTLE_WORDS
@@ -141,7 +141,7 @@ class TextTrimmer(WordPlacer):
             if param is None or takes_people(param):
                 continue
             if words[taken - 1].text.endswith(":") or words[taken].text in MARKS:
-                self.given[param.name] = phrase_of(words[:taken]) if isinstance(param.kind, Choice) else "yes"
+                self.given[param.name] = "yes" if isinstance(param.kind, Flag) else phrase_of(words[:taken])
                 return taken
             self.unsure = True
         return 0
@@ -241,8 +241,10 @@ class TextTrimmer(WordPlacer):
             parted = words[start - 1].text[-1:] in ".!?,"
             if param is None or (takes_people(param) and not parted):
                 continue
-            if parted:
-                self.given[param.name] = phrase if isinstance(param.kind, Choice) else "yes"
+            if parted or (
+                isinstance(param.kind, Length) and words[start - 1].text.casefold() not in _JOINS | OF
+            ):
+                self.given[param.name] = "yes" if isinstance(param.kind, Flag) else phrase
                 return start
             self.unsure = True
         return 0

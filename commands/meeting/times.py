@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import replace
 from datetime import datetime
 from typing import Final
 
@@ -11,10 +10,8 @@ from bot.boundary import Reply
 from bot.feature import Call
 from bot.moments.rules import Freq
 from bot.moments.zones import local, rules_of
-from bot.parse.dates import is_hour
-from bot.parse.schedule import Schedule, read_schedule
-from bot.parse.word_kinds import times_in
-from bot.refusals import Refusal, malformed
+from bot.parse.schedule import Schedule
+from bot.refusals import malformed
 from bot.text import Code, Text
 from bot.text.catalog import translate
 from commands.meeting.commands import Plan
@@ -28,21 +25,14 @@ MOST: Final = 25
 ASKED = Text("When do we meet?")
 
 
-def read_time(call: Call[Session], typed: str) -> Schedule:
-    """A meeting begins at an hour. Raises Refusal."""
-    schedule = _read(call, typed)
-    if not schedule.exact:
-        _must_be_one_moment(call, schedule.due)
-        example = Code(Text("{day} 14:00", day=typed))
-        raise malformed("when", Text("At what time does it begin? Such as {example}.", example=example))
-    return schedule
-
-
-def _read(call: Call[Session], typed: str) -> Schedule:
-    schedule = read_schedule(typed, call.reader, call.group.zone, call.at)
+def must_have_hour(call: Call[Session], schedule: Schedule) -> None:
+    """A meeting begins at an hour, and once a day at most. Raises Refusal."""
     if schedule.rhythm is not None and schedule.rhythm.parts.freq is Freq.HOURLY:
         raise malformed("when", Text("A meeting comes once a day at most."))
-    return schedule
+    if not schedule.exact:
+        _must_be_one_moment(call, schedule.due)
+        example = Code(Text("{day} 14:00", day=schedule.typed))
+        raise malformed("when", Text("At what time does it begin? Such as {example}.", example=example))
 
 
 def _must_be_one_moment(call: Call[Session], due: datetime) -> None:
@@ -55,49 +45,21 @@ def _must_be_one_moment(call: Call[Session], due: datetime) -> None:
         raise malformed("when", text, (Text("The first"), first), (Text("The second"), second))
 
 
-def all_times(call: Call[Session], command: Plan) -> tuple[Plan, tuple[str, ...]]:
-    """The times as they were typed. In `"thursday 14:00" "friday 10:00"` the second text is no title."""
-    times, more = times_in(command.when), times_in(command.about_)
-    if times and more and all(_read(call, each).exact for each in more):
-        return replace(command, about_=""), (*times, *more)
-    return command, times
-
-
-def read_times(call: Call[Session], typed: Sequence[str]) -> list[datetime]:
-    """Several, in their order. A day without an hour has that of the next one: `thursday or friday 14:00`. An hour
-    alone is on the day before it: `thursday 14:00 or 16:00`. Raises Refusal."""
-    zone, found = call.reader.zone, list[Schedule]()
-    for place, each in enumerate(typed):
-        if found and is_hour(each):
-            each = f"{found[-1].due.astimezone(rules_of(zone)):%Y-%m-%d} {each}"
-        try:
-            found.append(_read(call, each))
-        except Refusal as refusal:
-            raise _beside_others(refusal, typed[:place], typed[place + 1 :]) from refusal
-        if found[-1].rhythm is not None:
-            raise malformed("when", Text("To choose from several times, leave out those that come again."))
-    times, hour = set[datetime](), None
-    for each, schedule in reversed([*zip(typed, found, strict=True)]):
+def times_to_choose(call: Call[Session], typed: Sequence[Schedule]) -> list[datetime]:
+    """Each once, in their order. A day without an hour has that of the next one: `thursday or friday 14:00`. Raises
+    Refusal."""
+    if any(each.rhythm for each in typed):
+        raise malformed("when", Text("To choose from several times, leave out those that come again."))
+    zone, times, hour = call.reader.zone, set[datetime](), None
+    for schedule in reversed(typed):
         wall = schedule.due.astimezone(rules_of(zone))
-        if not schedule.exact and hour is None:
-            read_time(call, each)  # It says what is missing.
+        if hour is None:
+            must_have_hour(call, schedule)
         hour = wall.time() if schedule.exact else hour
         times.add(local(datetime.combine(wall.date(), hour or wall.time()), zone))
     if len(times) > MOST:
         raise malformed("when", Text("People can choose from {most} times at most.", most=MOST))
     return sorted(times)
-
-
-def _beside_others(refusal: Refusal, before: Sequence[str], after: Sequence[str]) -> Refusal:
-    """One of several times is not clear: who chooses what was meant keeps the others."""
-    faults = tuple(
-        replace(
-            fault,
-            answers=tuple((words, "\n".join((*before, meant, *after))) for words, meant in fault.answers),
-        )
-        for fault in refusal.faults
-    )
-    return Refusal(refusal.text, refusal.why, faults, refusal.buttons)
 
 
 def ask_members(call: Call[Session], command: Plan, times: Sequence[datetime]) -> Reply:

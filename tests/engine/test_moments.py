@@ -667,10 +667,9 @@ def test_how_long_something_lasts(language: str, typed: str) -> None:
     assert in_language(language, minutes_in, typed) == 30
 
 
-@pytest.mark.parametrize("typed", ["friday", "morning", "3pm", "3 days", "soon", ""])
+@pytest.mark.parametrize("typed", ["friday", "morning", "3pm", "3 months", "1 hour longer", "soon", ""])
 def test_what_is_no_length(typed: str) -> None:
-    with pytest.raises(ValueError):
-        minutes_in(typed)
+    assert minutes_in(typed) is None
 
 
 def test_no_city_is_a_word_of_the_grammar() -> None:

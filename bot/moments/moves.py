@@ -1,0 +1,175 @@
+"""A new date for something that has one. What people leave out stays as it is: "15:00" keeps the day, "friday" the
+hour, and "one hour later" counts from the thing."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from datetime import date, datetime, timedelta
+from typing import Final
+
+from bot.frozen import frozen
+from bot.moments.checks import is_date, lacks_day
+from bot.moments.lengths import in_units, span_in
+from bot.moments.periods import Period, read_period
+from bot.moments.phrases import read_moment
+from bot.moments.spans import Span
+from bot.moments.values import Ambiguous, Purpose
+from bot.moments.zones import local, rules_of, weekend
+from bot.text.vocabulary import pattern
+
+_LETTER: Final = r"[^\W\u3400-\u9fff]"
+"""Of a script with blanks between its words."""
+_WAYS: Final = (
+    rf"(?<!{_LETTER})(?:(?P<later>{{later}}|^\+)|(?P<earlier>{{earlier}}|sooner|^-)|(?P<longer>{{longer}})"
+    rf"|(?P<shorter>{{shorter}}))(?:(?<=[+-])|(?!{_LETTER}))"
+)
+_BEFORE_LENGTH: Final = r"^(?:{by}|{to}|{for}|{of}|{in})(?:\s+|(?<=['’]))"
+_TO: Final = r"^(?:{to}|{for}|{through}|into)(?:\s+|(?=[\u3400-\u9fff]))(?P<new>.+)"
+_INSTEAD: Final = r"(?P<new>.+?),? ?(?:{instead of}|rather than|{not}) ?(?P<old>.+)"
+_FROM_TO: Final = r"(?:{from}|{of}|{since}) ?(?P<old>.+?) ?(?:{to}|{through}) ?(?P<new>.+)"
+_UNTIL: Final = r"(?:{until}|till?|ends?(?: at)?) (?P<end>.+)"
+_NEXT: Final = r"(?:sametime )?next (week|month)(?: sametime)?|in 1 (week|month)"
+_FROM_NOW: Final = r"^in(?:side)?\b|\bhence\b"
+_MINUTE, _WEEK = timedelta(minutes=1), timedelta(days=7)
+
+
+def changes_date(phrase: str) -> bool:
+    """Whether a phrase makes sense only for something that has a date: "30 min earlier", "friday instead of monday"."""
+    instead = pattern(_INSTEAD).fullmatch(phrase)
+    return _shift(phrase) is not None or bool(instead and all(map(read_period, instead.groups())))
+
+
+def is_move(phrase: str) -> bool:
+    """Whether `Move` reads it."""
+    return changes_date(phrase) or read_period(_new_date(phrase)) is not None
+
+
+def _shift(phrase: str) -> tuple[str, Span] | None:
+    """Which way, and how far: ("earlier", 30 minutes)."""
+    way = pattern(_WAYS).search(phrase)
+    if way is None:
+        return None
+    length = f"{phrase[: way.start()]} {phrase[way.end() :]}".strip()
+    span = span_in(pattern(_BEFORE_LENGTH).sub("", length))
+    return (way.lastgroup or "", span) if span else None
+
+
+def _new_date(phrase: str) -> str:
+    """`friday` of `to friday`, `from thursday to friday` and `friday instead of thursday`."""
+    for each in (_INSTEAD, _FROM_TO, _TO):
+        found = pattern(each).fullmatch(phrase)
+        if found and all(map(read_period, found.groups())):
+            is_span = each is _FROM_TO and lacks_day(found["new"])
+            return phrase if is_span else found["new"]
+    return phrase
+
+
+@frozen(kw_only=True)
+class Move:
+    """Something that is at `present`, as somebody in `zone` sees it at `now`."""
+
+    present: datetime
+    now: datetime
+    zone: str
+    purpose: Purpose
+    minutes: int | None = None
+    """How long it lasts, if it has a length."""
+
+    def meanings(self, typed: str) -> tuple[str, ...]:
+        """What was typed, in phrases that can be read without knowing the thing. Several where it has to be asked.
+        What is no date stays as it was typed."""
+        try:
+            return tuple(dict.fromkeys(map(str, self._periods(typed)))) or (typed,)
+        except (OverflowError, ValueError):  # Beyond the calendar, or no date: who reads it says so.
+            return (typed,)
+
+    @property
+    def _wall(self) -> datetime:
+        return self.present.astimezone(rules_of(self.zone)).replace(tzinfo=None)
+
+    def _periods(self, typed: str) -> Iterator[Period]:
+        if shift := _shift(typed):
+            yield self._shifted(*shift)
+            return
+        until = pattern(_UNTIL).fullmatch(typed) if self.minutes else None
+        if until and lacks_day(until["end"]):
+            ends = self._read(f"{self._wall:%Y-%m-%d} {until['end']}", self.now)
+            yield Period(self.present.isoformat(), max(0, (ends - self.present) // _MINUTE))
+            return
+        new = _new_date(typed)
+        period = read_period(new) or Period(new)
+        starts = [*self._starts(period.start)]
+        hours = pattern(_FROM_TO).fullmatch(typed) if period.minutes is not None else None
+        if hours and (not self.minutes or self._read(starts[0], self.now) == self.present):
+            yield from self._periods(hours["new"])  # `from 14:00 to 16:00`, of what is at 14:00
+            if not self.minutes:
+                return
+        yield from (Period(start, period.minutes) for start in starts)
+
+    def _shifted(self, way: str, span: Span) -> Period:
+        sign = -1 if way in ("earlier", "shorter") else 1
+        if self.minutes and way in ("longer", "shorter"):
+            minutes = self.minutes + sign * (span.days * 24 * 60 + span.seconds // 60)
+            return Period(self.present.isoformat(), max(0, minutes))
+        day = (span.after if sign > 0 else span.before)(self._wall.date(), weekend(self.zone))
+        begins = self._on(day) if span.moves_dates() else self.present
+        return Period((begins + sign * timedelta(seconds=span.seconds)).isoformat())
+
+    def _starts(self, typed: str) -> Iterator[str]:
+        wordings = in_units(typed)
+        whole = next(filter(None, (re.fullmatch(_NEXT, each) for each in wordings)), None)
+        if self.present <= self.now:
+            yield typed  # Nothing of it is left to keep.
+        elif lacks_day(typed):
+            yield f"{self._wall:%Y-%m-%d} {typed}"
+        elif whole and whole[1] and self.purpose is Purpose.START:
+            yield self._next(whole[1])
+        elif any(re.search(_FROM_NOW, each) for each in wordings) and not re.search("(?i)next", typed):
+            yield typed
+        elif len(days := self._readings(typed)) == 1 and self._is_length(typed):
+            yield self._read(typed, self.present).isoformat()  # `by 2 days`, `another week`
+        elif self._keeps_hour(typed, wordings):
+            yield from (self._on(at.astimezone(rules_of(self.zone)).date()).isoformat() for at in days)
+        else:
+            yield from (at.isoformat() for at in days) if len(days) > 1 and self.minutes else (typed,)
+
+    def _next(self, unit: str) -> str:
+        """The same weekday of next week. For what is then already, it is one week later."""
+        today = self.now.astimezone(rules_of(self.zone)).date()
+        day = today + _WEEK + timedelta(days=self._wall.weekday() - today.weekday())
+        if unit == "week" and day != self._wall.date():
+            return self._on(day).isoformat()
+        return self._shifted("later", Span(days=7) if unit == "week" else Span(months=1)).start
+
+    def _readings(self, typed: str) -> list[datetime]:
+        """For a meeting in a later week, "friday" may also be the Friday of that week."""
+        try:
+            coming = self._read(typed, self.now)
+        except Ambiguous as ambiguous:
+            return [reading.at for _, reading in ambiguous.readings]
+        wall = coming.astimezone(rules_of(self.zone)).replace(tzinfo=None)
+        then = self._wall.date() + timedelta(days=wall.weekday() - self._wall.weekday())
+        is_weekday = is_date(f"{then} {typed}") and not any(
+            re.search("next|this", each) for each in in_units(typed)
+        )
+        if self.minutes and then > wall.date() and is_weekday:
+            return [coming, local(datetime.combine(then, wall.time()), self.zone)]
+        return [coming]
+
+    def _keeps_hour(self, typed: str, wordings: tuple[str, ...]) -> bool:
+        """A day alone is the end of that day for a deadline. What begins keeps its hour."""
+        if any("sametime" in each for each in wordings):
+            return True
+        has_part = any(re.search("morning|afternoon|evening", each) for each in wordings)
+        return self.purpose is Purpose.START and not has_part and is_date(f"{typed} 14:00")
+
+    def _is_length(self, typed: str) -> bool:
+        return self._read(typed, self.now + _MINUTE) - self._read(typed, self.now) == _MINUTE
+
+    def _on(self, day: date) -> datetime:
+        """Its hour on another day."""
+        return local(datetime.combine(day, self._wall.time()), self.zone)
+
+    def _read(self, typed: str, now: datetime) -> datetime:
+        return read_moment(typed, now=now, zone=self.zone, purpose=self.purpose).at
