@@ -9,7 +9,7 @@ from datetime import date, datetime, timedelta
 from typing import Final
 
 from bot.frozen import frozen
-from bot.moments.checks import is_date, lacks_day
+from bot.moments.checks import is_clear, is_date, lacks_day
 from bot.moments.lengths import in_units, span_in
 from bot.moments.periods import Period, read_period
 from bot.moments.phrases import read_moment
@@ -150,7 +150,7 @@ class Move:
             return [reading.at for _, reading in ambiguous.readings]
         wall = coming.astimezone(rules_of(self.zone)).replace(tzinfo=None)
         then = self._wall.date() + timedelta(days=wall.weekday() - self._wall.weekday())
-        is_weekday = is_date(f"{then} {typed}") and not any(
+        is_weekday = is_clear(f"{then} {typed}") and not any(
             re.search("next|this", each) for each in in_units(typed)
         )
         if self.minutes and then > wall.date() and is_weekday:

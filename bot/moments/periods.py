@@ -11,7 +11,10 @@ from bot.moments.lengths import is_duration, minutes_in
 from bot.moments.tokens import fold
 from bot.text.vocabulary import kept, pattern
 
-_CLOCK: Final = r"(?:{at} )?(\d\d?)(?:(?:[:.]| ?[h点] ?)(\d\d)(?: 分)?| 点 (半))?(?: ?(?:{oclock}|h|hrs)(?!\w))?(?: ?([ap])m?\b)?"
+_CLOCK: Final = (
+    r"(?:{at} )?(\d\d?)(?:(?:[:.]| ?[h点] ?)(\d\d)(?: 分)?| 点 (半))?"
+    r"(?: ?(?:{oclock}|h|hrs)(?!\w))?(?: ?([ap])m?\b)?"
+)
 """Its groups: the hour, the minutes, "half", and the "a" or "p" of am and pm."""
 _HOURS: Final = (
     rf"(?:(?<!\S)(?:{{from}}|{{of}}|{{since}}|{{between}}) )?(?<![\d:./+-]){_CLOCK}"
@@ -23,6 +26,8 @@ _PASTED: Final = (
     (r"(?i)(?<=\w) \(\d\d?(?::\d\d| ?[ap]m)[^()]*\)?$", ""),  # The same hour elsewhere: "(9am EST)"
 )
 """What calendars write around a date."""
+_LENGTH_LAST: Final = r" for \d+ ?[a-z]+$"
+"""The grammar of dates would add it to the date."""
 _NOON: Final = 12 * 60
 _LAST_SMALL_HOUR: Final = 6
 """Up to this one, an hour without am or pm is in the afternoon."""
@@ -45,9 +50,9 @@ def read_period(typed: str) -> Period | None:
     """None where the phrase begins at no date and no rhythm."""
     for sign, instead in _PASTED:
         typed = re.sub(sign, instead, typed)
-    if is_time(typed):
-        return Period(typed)
     folded = fold(typed)
+    if is_time(typed) and not re.search(_LENGTH_LAST, folded):
+        return Period(typed)
     for hours in pattern(_HOURS).finditer(folded):
         begins, minutes = _from_to(hours.groups()[:4], hours.groups()[4:])
         start = " ".join(f"{folded[: hours.start()]} {begins} {folded[hours.end() :]}".split())
@@ -58,7 +63,7 @@ def read_period(typed: str) -> Period | None:
         start, length = " ".join(words[:place]), " ".join(words[place:])
         if is_duration(length) and is_time(start):
             return Period(start, minutes_in(length))
-    return None
+    return Period(typed) if is_time(typed) else None
 
 
 def _from_to(first: tuple[str | None, ...], last: tuple[str | None, ...]) -> tuple[str, int]:

@@ -245,7 +245,7 @@ class WordPlacer:
     def length_of_name(self, words: Sequence[Word]) -> int:
         """How many of the first words may be the name of one thing, up to where something else begins."""
         run = bare(words)
-        ends = (end for end in range(1, min(len(run), _LONGEST_NAME)) if self._begins_value(run[end:]))
+        ends = (end for end in range(1, min(len(run), _LONGEST_NAME)) if self.begins_value(run[end:]))
         return next(ends, len(run)) or 1
 
     # Placing words. `_take_…` gives the first of them to a parameter, and returns how many it took.
@@ -405,7 +405,7 @@ class WordPlacer:
         if any(times) and not all(times) and not any(self.copy().place(words, names=False) for words in each):
             return 0  # `friday, secret`
         # `friday Pizza, Sushi` and `Pizza, Sushi, friday`
-        is_begun = self._begins_value(each[0]) and not all(map(self._begins_value, each))
+        is_begun = self.begins_value(each[0]) and not all(map(self.begins_value, each))
         self.unsure |= is_begun or (last and not any(others))
         self.given[param.name] = text if read.also else join_list(read.items)
         return taken
@@ -590,7 +590,7 @@ class WordPlacer:
         letter = self.given.get(first, "")[:1].casefold()
         return letter.isalpha() and second[:1].casefold() == letter and SHORT_ID.fullmatch(second) is not None
 
-    def _begins_value(self, words: Sequence[Word]) -> bool:
+    def begins_value(self, words: Sequence[Word]) -> bool:
         """Whether the first words are a time or a choice."""
         starts = (phrase_of(words[:end]) for end in range(1, min(len(words), LONGEST_DATE) + 1))
         return any(self.for_time(start) or self._for_choice(start) for start in starts)

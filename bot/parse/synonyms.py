@@ -34,7 +34,7 @@ _VERBS: Final = (
     ("answer", "reply respond response comment explain"),
     ("poll.show decision.show", "reopen"),
     ("reminder.add", "set"),
-    ("meeting.edit", "postpone delay reschedule move push"),
+    ("meeting.move", "postpone delay reschedule push shift"),
     ("objection.accept", "resolve resolved close done solved satisfied accepted"),
     ("objection.keep", "reopen maintain insist"),
     ("objection.rule", "dismiss reject deny override"),
@@ -63,7 +63,10 @@ _FIRST: Final = (
     ("vote agree", "agree, approve, lgtm"),
     ("vote disagree", "disagree"),
     ("poll", "survey, question"),
-    ("poll open", "ask, decide, start vote, new vote, create vote, open vote, call vote"),
+    ("poll open", "ask, decide, motion, start vote, new vote, create vote, open vote, call vote"),
+    ("poll open method:hum", "hum"),
+    ("poll sign", "sign"),
+    ("poll sign nobody", "unsign, poll unsign, withdraw signature, withdraw my signature"),
     ("poll results", "result, results"),
     ("poll list search:", "search, find, poll search, poll find"),
     ("decision list search:", "decision search, decision find"),
@@ -72,6 +75,9 @@ _FIRST: Final = (
     ("poll votes", "votes, who voted"),
     ("poll voters", "voters"),
     ("meeting show", "start meeting, begin meeting, meeting start, meeting begin"),  # It begins by itself.
+    ("meeting move longer", "meeting extend, meeting prolong, extend meeting"),
+    ("meeting topic", "topic, add topic, agenda add, meeting add topic"),
+    ("meeting untopic", "remove topic, agenda remove, meeting remove topic, meeting delete topic"),
     ("meeting next", "next speaker, meeting next speaker"),
     ("meeting take", "next topic, meeting next topic"),
     ("meeting take end", "end meeting, close meeting, finish meeting, meeting end"),
@@ -102,6 +108,7 @@ _FIRST: Final = (
     ("help how", "how"),
     ("help what", "what"),
     ("settings", "language, timezone, notifications, preferences"),
+    ("settings zone:", "zone, tz, time zone"),
     ("poll list", "manage polls"),
     ("privacy", "data, my data"),
     ("privacy export", "export, my copy"),
@@ -111,6 +118,8 @@ _FIRST: Final = (
     ("group set name:", "group rename"),
     ("group close", "group delete, group archive"),
     ("rota next", "next, calendar, facilitator, who facilitates, manage turns, manage rota"),
+    ("rota create", "rota set up"),
+    ("rota leave", "rota remove me"),
     ("rota swap", "swap"),
     ("rota leave back:yes", "rota join"),
     ("digest now", "weekly, this week, summary, report"),
@@ -145,7 +154,7 @@ LITTLE_WORDS: Final = one_of("a an the my our me all")
 """Words between a verb and its thing."""
 _OURS: Final = {word: ours for ours, words in _FIRST for word in words.split(", ")}
 _BEGINNINGS: Final = frozenset(ours for ours, _ in _FIRST) | {
-    "group", "help vote", "manage channels", "manage settings", "meet", "meeting", "member", "record", "turn",
+    "group", "help vote", "manage channels", "manage settings", "agenda", "meet", "meeting", "member", "record", "turn",
 }  # fmt: skip
 """Our own first words, for those who type them in another language."""
 
@@ -166,10 +175,11 @@ _NAMES: Final[tuple[tuple[tuple[str, ...], str], ...]] = (
      " task about")),
     (("question", "name"), "question title name topic subject"),
     (("options", "choice"), "options option choices choice answers answer vote"),
+    (("parts",), "sections chapters clauses items recommendations"),
     (("link",), "url href"),
     (("zone",), "tz timezone time_zone"),
     (("language",), "lang locale"),
-    (("affiliation",), "organisation organization org company employer"),
+    (("affiliation", "organisation"), "organisation organization org company employer"),
     (("region",), "country"),
     (("state",), "status"),
     (("stakeholder", "stakeholders", "pool"), ("stakeholder stakeholders constituency constituencies"

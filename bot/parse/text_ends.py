@@ -7,8 +7,7 @@ from collections.abc import Callable, Sequence
 from typing import Final
 
 from bot.commands import Choice, Flag, Length, Line, Lines, Moment, Parsed
-from bot.moments.checks import ABOUT, BOUNDS, OF, UNTIL, is_date, is_rhythm, is_time
-from bot.parse.date_ranges import is_clear
+from bot.moments.checks import ABOUT, BOUNDS, OF, UNTIL, is_clear, is_date, is_rhythm, is_time
 from bot.parse.free_words import LONGEST_CHOICE, WordPlacer
 from bot.parse.spec import Param
 from bot.parse.synonyms import LITTLE_WORDS

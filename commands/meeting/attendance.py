@@ -3,11 +3,11 @@ tells it."""
 
 from __future__ import annotations
 
-import re
 from typing import Final
 
 from bot.boundary import Reply
 from bot.budgets import Budget, must_have_left
+from bot.commands import Named
 from bot.feature import Call
 from bot.people import Role
 from bot.refusals import Refusal, malformed, not_allowed
@@ -15,6 +15,7 @@ from bot.rights import must_join
 from bot.text import Text
 from commands.meeting import views
 from commands.meeting.commands import Answer, Come, Speak
+from commands.meeting.names import is_caller, must_be_names
 from commands.meeting.notes import must_be_open
 from storage import meetings, record
 from storage.db.normalize import folded
@@ -38,11 +39,17 @@ def may_come(call: Call[Session], meeting: Meeting) -> None:
 
 def come(call: Call[Session], command: Come) -> Reply:
     """Before it begins, people say whether they can come. From then on, that they are there, or were."""
-    tx, meeting, answer = call.tx, command.meeting, command.answer
+    meeting, answer = command.meeting, command.answer
     may_come(call, meeting)
     if meeting.state == meetings.PLANNED and answer is Answer.HERE:
         raise Refusal(Text("This meeting has not begun."))
-    number, name = who_is_meant(call, meeting, command.who)
+    must_be_names(call, command.who)
+    replies = [_answer_for(call, meeting, answer, who) for who in command.who or (None,)]
+    return Reply(tuple(block for reply in replies for block in reply.blocks))
+
+
+def _answer_for(call: Call[Session], meeting: Meeting, answer: Answer, who: Named | None) -> Reply:
+    tx, (number, name) = call.tx, who_is_meant(call, meeting, who)
     if meeting.state == meetings.PLANNED:
         meetings.answer(tx, meeting, number, answer.value, None)
         return Reply(views.answered(meeting, answer))
@@ -73,27 +80,20 @@ def _answer_of(call: Call[Session], meeting: Meeting, number: int) -> Presence |
 # Who is meant
 
 
-def who_is_meant(call: Call[Session], meeting: Meeting, typed: str) -> tuple[int, str]:
-    """The number of who is meant; and their name, if it is not the caller. `typed` is empty for the caller, or as
-    people write it. Whom nobody knows here gets a number, too: nobody needs an account to be heard."""
-    typed = re.sub("(?i)^for ", "", typed)  # `meeting speak for Mary`
-    if typed.casefold() in ("", "me"):
+def who_is_meant(call: Call[Session], meeting: Meeting, who: Named | None) -> tuple[int, str]:
+    """The number of who is meant; and their name, if it is not the caller. Whom nobody knows here gets a number, too:
+    nobody needs an account to be heard."""
+    if who is None or is_caller(who):
         return _own_number(call), ""
-    tx, mention = call.tx, call.request.known.mentions.get(typed)
+    tx, mention, name = call.tx, who.account, who.name.removeprefix("@").strip()
     answers = meetings.presence(tx, meeting.id)
     _must_speak_for_others(call, meeting, answers)
-    name = (call.request.known.called(mention) if mention else typed).removeprefix("@").strip()
-    here = (each for each in answers if typed == f"#{each.participant}" or folded(each.name) == folded(name))
+    if seat := seats.seat(tx, who.seat_id) if who.seat_id else None:
+        return seat.number, seat.name
+    here = (each for each in answers if name == f"#{each.participant}" or folded(each.name) == folded(name))
     if (known := next(here, None)) is not None:
         return known.participant, known.name
-    found = call.tx.find_named(call.group.id, typed, mention, member=True)
-    if len(found) > 1:
-        raise malformed(
-            "who", Text("Several people are called “{typed}”. Mention the one you mean with @.", typed=typed)
-        )
-    seat = seats.seat(tx, found[0].seat_id) if found and found[0].seat_id else None
-    if seat is not None:
-        return seat.number, seat.name
+    must_be_names(call, [who])
     if not folded(name):
         raise malformed("who", Text("A name needs letters or numbers."))
     must_have_left(call, NAMED)

@@ -60,7 +60,7 @@ def may_support(call: Call[Session], objection: Objection) -> None:
     if objection.was_asked_for:
         raise Refusal(Text("Comments are not counted. Write your own."))
     if is_own(call, objection):
-        raise Refusal(Text("This is your own objection."))
+        raise Refusal(Text("This is your own objection."), buttons=(views.resolve_button(objection),))
     if supports(call, objection):
         raise Refusal(Text("You support this objection already."))
 
@@ -79,7 +79,8 @@ def may_answer(call: Call[Session], objection: Objection) -> None:
 def may_resolve(call: Call[Session], objection: Objection) -> None:
     _must_be_live(call, objection)
     if not is_own(call, objection):
-        raise not_allowed(Text("Only {name} can say this.", name=phrases.who(objection.name)))
+        text = Text("Only {name} can say this.", name=phrases.who(objection.name))
+        raise not_allowed(text, views.details_button(objection))
 
 
 def may_keep(call: Call[Session], objection: Objection) -> None:

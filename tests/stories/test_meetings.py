@@ -96,7 +96,7 @@ async def test_what_is_wrong_is_said(world: World) -> None:
         ("/meet yesterday 14:00", "has passed. Choose a later time."),
         ("/meet thursday", "At what time does it begin? Such as thursday 14:00."),
         ("/meet every hour", "A meeting comes once a day at most."),
-        ("/meet thursday 14:00 lasts:soon", "at most 24 hours: 90 or 2h."),
+        ("/meet thursday 14:00 lasts:soon", "from 5 min to 24 h: 45 min or 2h."),
     ):
         heard = await ana.says(line)
         assert told in heard.text, (line, heard.text)

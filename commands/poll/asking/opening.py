@@ -22,6 +22,7 @@ from bot.text.catalog import translate
 from commands.poll import commands
 from commands.poll.asking import charter_limits, mentions
 from commands.poll.asking.budgets import must_have_poll_left
+from commands.poll.asking.listed_answers import listed_answers
 from commands.poll.asking.repeating import begin, next_times
 from commands.poll.asking.validate import Draft, draft
 from commands.poll.commands import CameLate, Expire, Open, Remind, Start, Tell
@@ -122,6 +123,8 @@ def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
     must_have_poll_left(call)
     like = known.get("like")
     old = {"question": like.question, "options": "\n".join(like.options)} if isinstance(like, Poll) else {}
+    if not old and not known.get("parts") and (known.get("method") or Method.CHOICE).has_options:
+        old["options"] = "\n".join(listed_answers(known.get("question", "")))
     if isinstance(like, Poll) and like.asks_everybody:
         old["parts"] = _written_parts(call.tx, like)
         text = Field("text", Text("Text"), Input.LONG, value=like.text, most=commands.TEXT)

@@ -10,6 +10,7 @@ from enum import StrEnum
 from typing import Final
 
 from bot.frozen import frozen
+from bot.parse.lists import read_list
 from bot.parse.tokenizer import split_list
 
 MOST: Final = 100
@@ -71,7 +72,8 @@ def _items(typed: str) -> Sequence[str]:
     """What may be a part: a row of a table, a paragraph, a line, or an item of a list in one line."""
     lines = [line.strip() for line in typed.strip().splitlines()]
     if len(lines) < 2:
-        return split_list(typed)
+        items = split_list(typed)
+        return items if len(items) > 1 else read_list(typed).items  # `1. Purpose 2. Scope`
     if all("\t" in line or line.startswith("|") for line in lines if line):
         return _rows([line for line in lines if not _RULE.fullmatch(line)])
     return re.split(r"\n\s*\n", "\n".join(lines)) if "" in lines else lines
