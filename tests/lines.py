@@ -164,6 +164,8 @@ def _in_words(entry: record.Entry) -> list[str]:
         if all(isinstance(each, str | int) for each in values):
             named = [str(PEOPLE.get(each, each)) if name in _WITH_PEOPLE else str(each) for each in values]
             words.append(f"{name}={','.join(named).replace(' ', '_')}")
+        elif isinstance(value, list):
+            words.append(f"{name}={len(value)}")
     return words
 
 

@@ -392,7 +392,13 @@ class _Line:
     def _take_by_position(self, waiting: Sequence[Param], loose: Sequence[Word]) -> None:
         """What is needed takes the words that fit its kind, wherever they are, else the next word. The text takes
         what is in quotes, or what remains."""
-        if len(waiting) == 1 and waiting[0].required and _is_numbered(waiting[0], self._numbered):
+        counts = loose[0].text.isdecimal() and self._placer.begins_value(loose)  # `edit 90 minutes`
+        if (
+            len(waiting) == 1
+            and waiting[0].required
+            and _is_numbered(waiting[0], self._numbered)
+            and not counts
+        ):
             start, end = self._placer.find(waiting[0], loose) or (0, 1)  # `by D-2`, `close "Shall we meet?"`
             self._given[waiting[0].name] = joined(loose[start:end])
             loose = self._placer.without(loose, start, end)

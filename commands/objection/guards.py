@@ -60,7 +60,10 @@ def may_support(call: Call[Session], objection: Objection) -> None:
     if objection.was_asked_for:
         raise Refusal(Text("Comments are not counted. Write your own."))
     if is_own(call, objection):
-        raise Refusal(Text("This is your own objection."), buttons=(views.resolve_button(objection),))
+        raise Refusal(
+            Text("This is your own objection."),
+            buttons=(views.button(objection, Text("Yes, resolved"), "objection accept"),),
+        )
     if supports(call, objection):
         raise Refusal(Text("You support this objection already."))
 
@@ -80,7 +83,7 @@ def may_resolve(call: Call[Session], objection: Objection) -> None:
     _must_be_live(call, objection)
     if not is_own(call, objection):
         text = Text("Only {name} can say this.", name=phrases.who(objection.name))
-        raise not_allowed(text, views.details_button(objection))
+        raise not_allowed(text, views.button(objection, Text("Details"), "objection show"))
 
 
 def may_keep(call: Call[Session], objection: Objection) -> None:
