@@ -372,9 +372,8 @@ class _Line:
             return loose
         param = self._spec.positional[0]
         # `extend 2 january`, but not `extend 2 friday`
-        is_day = (
-            loose[0].text.isdecimal() and self._placer.begins_value(loose) and not longest_time(loose[1:])
-        )
+        is_day = loose[0].text.isdecimal() and not longest_time(loose[1:])
+        is_day = is_day and (longest_time(loose) > 1 or self._placer.begins_value(loose))
         short_id = LETTERED if isinstance(param.kind, Record) and param.kind.lettered else SHORT_ID
         is_id = short_id.fullmatch(loose[0].text.rstrip(":,")) is not None and not is_day
         if is_id and (not loose[0].quoted or len(loose) > 1):
