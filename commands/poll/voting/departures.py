@@ -7,10 +7,11 @@ from fractions import Fraction
 from typing import Final
 
 from bot.feature import Call
-from bot.place_events import MemberBack, MemberGone
+from bot.place_events import MemberGone
 from commands.poll.details import open_polls, roll_as_json, roll_of
 from commands.poll.managing import add_entry
 from commands.poll.rules.terms import Rules, read_rules, roll_total, votes_needed, with_member, without_member
+from storage.groups import seats
 from storage.polls import alternates, participation, polls, rolls
 from storage.polls.alternates import OffReason
 from storage.polls.polls import Poll
@@ -36,9 +37,11 @@ def member_gone(call: Call[Session], event: MemberGone) -> None:
         alternates.take_off(tx, poll.id, seat_id, OffReason.LEFT if counts else OffReason.GONE, seq)
 
 
-def member_back(call: Call[Session], event: MemberBack) -> None:
+def member_back(call: Call[Session], number: int) -> None:
     """They can vote again, or change their vote."""
-    tx, number = call.tx, event.participant
+    tx, seat = call.tx, seats.by_number(call.tx, call.group.id, number)
+    if seat is None or seat.pending:
+        return
     for poll in open_polls(tx, call.group.id):
         gone = alternates.gone(tx, poll.id, number)
         place = rolls.by_number(tx, poll.id, number)

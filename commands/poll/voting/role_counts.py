@@ -17,7 +17,7 @@ from commands.poll.managing import add_entry
 from commands.poll.rules.terms import RollSize
 from commands.poll.values import CARD
 from storage import outbox
-from storage.groups import marks
+from storage.groups import marks, seats
 from storage.polls import polls, rolls, speakers
 from storage.polls.polls import Poll
 from storage.session import Session
@@ -55,6 +55,13 @@ def role_counted(call: Call[Session], event: RoleCounted) -> None:
 def _unmet(tx: Session, poll: Poll, stakeholder: str) -> int:
     size = next((each.seats for each in roll_of(poll) if each.stakeholder == stakeholder), 0)
     return max(size - rolls.how_many(tx, poll.id, stakeholder), 0)
+
+
+def has_room(tx: Session, poll: Poll, number: int) -> bool:
+    """Whether somebody who has come by a role can have had it when the poll opened: else all who had it are on the
+    roll. Platforms do not say since when."""
+    seat = seats.by_number(tx, poll.group_id, number)
+    return seat is not None and _unmet(tx, poll, seat.stakeholder) > 0
 
 
 def with_role_members(tx: Session, poll: Poll, roll: Mapping[str, RollSize], stakeholder: str) -> RollSize:
