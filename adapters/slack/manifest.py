@@ -17,10 +17,9 @@ from bot.platforms import SettingsError
 from bot.settings import Settings
 from bot.text.short import cut
 
-SCOPES = ("app_mentions:read", "chat:write", "commands", "users:read")
+SCOPES = ("app_mentions:read", "chat:write", "commands", "groups:read", "users:read")
 OPTIONAL = {
     "channels:read": "nobody tells when we are invited to a channel, so what waits there comes a little later",
-    "groups:read": "nobody tells who leaves a private channel, so nothing of its group is told elsewhere",
     "usergroups:read": "user groups cannot vote",
     "usergroups:write": "no user group moves with the turns of a rotation",
     "pins:write": "the group's page is not pinned to its channel",

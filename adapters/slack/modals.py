@@ -13,9 +13,9 @@ from functools import partial
 from typing import Any, Self
 
 from adapters.slack import limits
-from adapters.slack.blocks import Json, mrkdwn, plain_text, render, section, sections, to_copy, words_in
+from adapters.slack.interaction import sound
 from adapters.slack.markup import PLATFORM, PlainSlack
-from adapters.slack.payloads import sound
+from adapters.slack.rendering import Json, mrkdwn, plain_text, render, section, sections, to_copy, words_in
 from bot.blocks import Block, Quote, told_apart
 from bot.boundary import Field, Form, Input, Reader, Suggestion, parameters
 from bot.frozen import frozen
@@ -48,12 +48,6 @@ class Origin:
     home: bool = False
     name: str = ""
     """What Slack calls the channel."""
-    private: bool = False
-
-    @property
-    def is_public(self) -> bool | None:
-        """As an interaction has it."""
-        return bool(self.name) if self.name or self.private else None
 
     def packed(self) -> str:
         kept = {name: value for name, value in asdict(self).items() if value}

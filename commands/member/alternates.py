@@ -64,7 +64,7 @@ def _ask(call: Call[Session], mine: MemberSeat, other: MemberSeat) -> Reply:
 def _unfit(holder: MemberSeat, other: MemberSeat) -> Text | None:
     """Why somebody could not vote for the other."""
     name = other.name
-    if other.expected or other.pending:
+    if other.expected or not other.is_present:
         return Text("{name} has not joined yet. Ask somebody else.", name=name)
     if other.stakeholder_id != holder.stakeholder_id:
         return Text("{name} represents another stakeholder group. Ask an observer of your own.", name=name)

@@ -1,4 +1,4 @@
-"""Members who leave the channel while a poll is open. Nobody waits for their vote. A vote that was given stays: else
+"""Members who leave while a poll is open. Nobody waits for their vote. A vote that was given stays: else
 who moderates the channel could remove votes."""
 
 from __future__ import annotations
@@ -40,7 +40,7 @@ def member_gone(call: Call[Session], event: MemberGone) -> None:
 def member_back(call: Call[Session], number: int) -> None:
     """They can vote again, or change their vote."""
     tx, seat = call.tx, seats.by_number(call.tx, call.group.id, number)
-    if seat is None or seat.pending:
+    if seat is None or not seat.is_present:
         return
     for poll in open_polls(tx, call.group.id):
         gone = alternates.gone(tx, poll.id, number)

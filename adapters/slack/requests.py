@@ -10,7 +10,8 @@ from dataclasses import replace
 from typing import Any, Protocol
 
 from adapters.slack.answers import Answers, origin_of
-from adapters.slack.blocks import LEADS, PICK, Json, Rendered, render
+from adapters.slack.interaction import Interaction, Payload, part, sound
+from adapters.slack.lookout import PRIVATE_CHANNELS
 from adapters.slack.markup import PLATFORM, unescaped, unformatted, unlinked
 from adapters.slack.modals import (
     Origin,
@@ -24,7 +25,7 @@ from adapters.slack.modals import (
 )
 from adapters.slack.names import Names
 from adapters.slack.pages import one_page
-from adapters.slack.payloads import Interaction, Payload, part, sound
+from adapters.slack.rendering import LEADS, PICK, Json, Rendered, render
 from adapters.slack.user_groups import UserGroups, marked
 from bot.blocks import Paragraph
 from bot.boundary import Answer, Door, Form, PlatformFacts, Reader, Reply, Request
@@ -233,11 +234,15 @@ class Reception:
 
     async def _known(self, interaction: Interaction) -> PlatformFacts:
         profile = await self._names.of(interaction.team, interaction.user)
+        # Only public channels have a name.
+        sees_members = (
+            interaction.channel_name or await self._names.may(interaction.team, PRIVATE_CHANNELS) is not False
+        )
         return profile.facts(
             name=profile.name or interaction.name,
             administrator=profile.administrator,
             channel=interaction.channel_name,
-            hears_who_leaves=await self._names.hears_who_leaves(interaction),
+            needs_to_see="" if sees_members else PRIVATE_CHANNELS,
             may_pin=await self._names.may(interaction.team, "pins:write") is not False,
             picks_from=interaction.team,
             picks_roles=True,
