@@ -1,6 +1,7 @@
 """One fact, one source."""
 
 import json
+from collections import Counter
 
 import sqlalchemy as sa
 from alembic import op
@@ -25,9 +26,7 @@ def _ask_platforms_about_people() -> None:
     for column in ("look_at", "looked_at"):
         op.add_column("home", sa.Column(column, UtcDateTime(), nullable=True))
     op.execute("UPDATE home SET look_at = since")
-    with op.batch_alter_table("home") as home:
-        home.alter_column("look_at", nullable=False)
-        home.create_index(home.f("ix_home_look_at"), ["look_at"])
+    op.create_index("ix_home_look_at", "home", ["look_at"])
     op.execute("UPDATE seat SET pending = false WHERE gone_at IS NOT NULL")
     op.execute("UPDATE mark SET people = 0 WHERE gone OR space LIKE 'slack:%'")
 
@@ -47,11 +46,9 @@ def _ask_platforms_about_people() -> None:
         if f"@{held_by}" in left:
             run(sa.text("UPDATE seat SET lost_role = true WHERE id = :id"), {"id": seat})
     for poll, roll in run(sa.text("SELECT id, roll FROM poll WHERE marks != '' AND state = 'open'")).all():
-        on_roll = "SELECT stakeholder, count(*) FROM roll WHERE poll_id = :id AND \"off\" != 'gone' GROUP BY stakeholder"
-        met = {name: count for name, count in run(sa.text(on_roll), {"id": poll})}
-        free = {
-            name: seats - met.get(name, 0) for name, seats, *_ in json.loads(roll) if seats > met.get(name, 0)
-        }
+        on_roll = "SELECT stakeholder FROM roll WHERE poll_id = :id AND roll.off != 'gone'"
+        met = Counter(run(sa.text(on_roll), {"id": poll}).scalars())
+        free = {name: seats - met[name] for name, seats, *_ in json.loads(roll) if seats > met[name]}
         run(sa.text("UPDATE poll SET marks = :free WHERE id = :id"), {"id": poll, "free": json.dumps(free)})
     op.execute("UPDATE poll SET marks = '' WHERE state != 'open'")
 

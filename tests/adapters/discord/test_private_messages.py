@@ -91,16 +91,16 @@ async def test_who_refuses_messages_is_named_in_the_channel(town: Town) -> None:
     await town.discord.until(lambda: said(town, payloads.HOME, WAITS))
 
 
-async def test_whoever_shares_no_server_with_us_has_left_the_group(town: Town) -> None:
-    """Left or banned: Discord says so when we write to them."""
+async def test_that_we_share_no_server_with_somebody_says_nothing_of_them(town: Town) -> None:
+    """It may be us who were removed."""
     ben, asked = await tea(town)
     await ben.presses("Yes, message me", asked)
     await town.person("ana").uses("poll", question="Meet again?")
-    card = await town.shows("0 of 2 voted")
+    await town.shows("0 of 2 voted")
     private = town.discord.private.setdefault(ben.number, payloads.snowflake())
     body = {"message": "Cannot send messages to this user due to having no mutual guilds", "code": 50278}
     town.discord.faults.append(Fault(f"/channels/{private}/messages", 403, body=body))
     await noted(town, ben)
-    await town.shows("0 of 1 voted")
-    assert "You voted **yes**." in (await ben.presses("Yes", card)).text, "who can press is back"
-    await town.shows("1 of 2 voted")
+    await town.discord.until(lambda: not town.discord.faults)
+    await town.settles()
+    assert "Meet again?" in (await ben.uses("poll list", private=True)).text

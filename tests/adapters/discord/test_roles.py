@@ -3,10 +3,8 @@
 from __future__ import annotations
 
 import asyncio
-from datetime import timedelta
 from itertools import cycle
 
-from adapters.console.stage import pass_time
 from tests.adapters.discord import payloads
 from tests.adapters.discord.people import Somebody, text_of
 from tests.adapters.discord.town import Town
@@ -30,7 +28,7 @@ async def test_five_thousand_people_vote_and_nobody_pressed_join(town: Town) -> 
     window = await ana.uses("manage")
     assert any(field["component"]["type"] == 6 for field in window.data["components"] if field["type"] == 18)
     founded = await ana.fills(window, zone="Nairobi", **{"stakeholders roles": "|".join(roles.values())})
-    assert "5,000 people can vote." in founded.text
+    assert "5,001 people can vote." in founded.text
     posted = await ana.uses("poll", question="Adopt the charter?")
     assert "5,001 people can vote" in posted.text
     card = await town.shows("Adopt the charter?")
@@ -51,24 +49,6 @@ async def test_five_thousand_people_vote_and_nobody_pressed_join(town: Town) -> 
     refused = (await stranger.presses("Yes", card)).text.replace("\\", "")
     assert "Only @delegates, @ngo, @youth and @academia can vote here." in refused
     discord.roles[people[0].number] = []
-    assert "can vote here" in (await people[0].presses("No", card)).text, "who lost the role rests"
-    asked = {(each.method, each.path) for each in discord.requests if "/members" in each.path}
+    assert "no longer have your role" in (await people[0].presses("No", card)).text, "who lost the role rests"
+    asked = {(each.method, each.path) for each in discord.requests if each.path.endswith("/members")}
     assert not asked, "a list of members"
-
-
-async def test_who_left_the_server_is_missed_when_the_next_poll_opens(town: Town) -> None:
-    """Discord does not tell it. Who was silent for a week is looked for."""
-    assert town.app is not None
-    ana, ben, eve = town.person("ana", administrator=True), town.person("ben"), town.person("eve")
-    await ana.fills(await ana.uses("manage"), zone="Nairobi")
-    for each in (ben, eve):
-        assert "Welcome" in (await each.uses("join")).text
-    await pass_time(town.clock, town.app.heartbeat, timedelta(days=8))
-    del town.discord.people[eve.number]
-    await ana.uses("poll", question="Adopt the charter?")
-    card = await town.shows("0 of 2 voted")
-    assert [each.path for each in town.discord.requests if "/members/" in each.path] == [
-        f"/guilds/{payloads.GUILD}/members/{each.number}" for each in (ben, eve)
-    ]
-    assert "You voted **yes**." in (await eve.presses("Yes", card)).text, "who can press is back"
-    await town.shows("1 of 3 voted")
