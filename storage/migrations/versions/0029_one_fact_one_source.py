@@ -13,10 +13,20 @@ down_revision = "0028"
 
 
 def upgrade() -> None:
-    _ask_platforms_about_people()
+    confirmed_signatures()
+    ask_platforms_about_people()
 
 
-def _ask_platforms_about_people() -> None:
+def confirmed_signatures() -> None:
+    with op.batch_alter_table("signature") as table:
+        table.add_column(sa.Column("confirmed_by", sa.Integer(), server_default=sa.text("0"), nullable=False))
+        table.add_column(sa.Column("domain", sa.String(), server_default="", nullable=False))
+    with op.batch_alter_table("signature") as table:
+        table.alter_column("confirmed_by", server_default=None)
+        table.alter_column("domain", server_default=None)
+
+
+def ask_platforms_about_people() -> None:
     """What platforms say of people and accounts is kept. Looks belong to channels. Who is gone is not `pending`."""
     for column in ("heard_locale", "heard_zone"):
         op.add_column("person", sa.Column(column, sa.String(), server_default="", nullable=False))
