@@ -9,7 +9,6 @@ from enum import StrEnum
 from types import MappingProxyType
 from typing import Final
 
-from bot.addresses import ChannelRef
 from bot.boundary import Reader
 from bot.frozen import frozen
 from bot.text import Text
@@ -159,14 +158,24 @@ class Person:
 
     id: int | None
     name: str
-    language: str
-    """Empty when the person never chose one: then the platform's locale or the group's counts."""
-    zone: str
-    """Empty when the person never chose one: then the group's counts."""
+    language: str = ""
+    zone: str = ""
+    """What they chose, or empty. Only `bot.readers.reader_of` says how they read."""
+    heard_locale: str = ""
+    heard_zone: str = ""
+    """What a platform told last, or empty."""
     waits: bool = False
     """They asked to join this group, and no coordinator has let them in yet. Until then they have no seat."""
     gone: bool = False
-    """They left the place where this group meets. They wait, too, until they are back."""
+    """They left the place where this group meets, or `lost_role`. Until they are back they have no seat."""
+    lost_role: bool = False
+    usual: Reader = Reader()
+    """How their first group reads. It is only looked up where no group is meant."""
+
+
+def takes_part(waits: bool, gone: bool) -> bool:
+    """Whether somebody who has a seat is in the group now. In SQL it is `PRESENT`."""
+    return not (waits or gone)
 
 
 @frozen
@@ -185,9 +194,6 @@ class Group:
     address: str = ""
     """Of its page on the web: "harmattan"."""
     follows: Follows = Follows.NOTHING
-    kept_in: str = ""
-    """A private channel of the group, where nobody tells us who leaves: nothing of the group leaves it, either. Empty:
-    there is none."""
 
     @property
     def reader(self) -> Reader:
@@ -197,14 +203,6 @@ class Group:
     def mark(self) -> tuple[tuple[str, str], ...]:
         """What a button needs to mean this group."""
         return (("group", str(self.id)),)
-
-
-@frozen
-class KeptGroup:
-    """A group of which nothing leaves its private channel."""
-
-    name: str
-    channel: ChannelRef
 
 
 @frozen

@@ -20,6 +20,7 @@ from typing import Final
 
 from bot.commands import Choice, Flag, Lines, Many, Person, Record
 from bot.frozen import frozen
+from bot.moments.checks import is_time
 from bot.parse.corrections import (
     belongs_nowhere,
     misnamed,
@@ -28,7 +29,6 @@ from bot.parse.corrections import (
     without_commas,
 )
 from bot.parse.date_ranges import with_range
-from bot.parse.dates import is_time, with_dates_apart
 from bot.parse.doubtful_dates import dated_text, with_end
 from bot.parse.free_words import WordPlacer
 from bot.parse.lists import read_list
@@ -53,6 +53,7 @@ from bot.parse.word_kinds import (
     takes_some_words,
     takes_text,
     takes_time,
+    with_dates_apart,
 )
 from bot.refusals import Fault
 from bot.text import Code, Text
@@ -371,7 +372,8 @@ class _Line:
             return loose
         param = self._spec.positional[0]
         # `extend 2 january`, but not `extend 2 friday`
-        is_day = loose[0].text.isdecimal() and longest_time(loose) > 1 and not longest_time(loose[1:])
+        is_day = loose[0].text.isdecimal() and not longest_time(loose[1:])
+        is_day = is_day and (longest_time(loose) > 1 or self._placer.begins_value(loose))
         short_id = LETTERED if isinstance(param.kind, Record) and param.kind.lettered else SHORT_ID
         is_id = short_id.fullmatch(loose[0].text.rstrip(":,")) is not None and not is_day
         if is_id and (not loose[0].quoted or len(loose) > 1):
@@ -389,7 +391,13 @@ class _Line:
     def _take_by_position(self, waiting: Sequence[Param], loose: Sequence[Word]) -> None:
         """What is needed takes the words that fit its kind, wherever they are, else the next word. The text takes
         what is in quotes, or what remains."""
-        if len(waiting) == 1 and waiting[0].required and _is_numbered(waiting[0], self._numbered):
+        counts = loose[0].text.isdecimal() and self._placer.begins_value(loose)  # `edit 90 minutes`
+        if (
+            len(waiting) == 1
+            and waiting[0].required
+            and _is_numbered(waiting[0], self._numbered)
+            and not counts
+        ):
             start, end = self._placer.find(waiting[0], loose) or (0, 1)  # `by D-2`, `close "Shall we meet?"`
             self._given[waiting[0].name] = joined(loose[start:end])
             loose = self._placer.without(loose, start, end)
@@ -521,7 +529,7 @@ class _Line:
     def _left_over(self) -> list[Fault]:
         """What is told about these words, if no place is found for them after all."""
         left = self._left
-        if left and self._placer.add_hour(joined(left)):
+        if left and self._placer.add_time(left):
             return []
         # With other faults or unknown names, nobody can say how the line should read.
         if self._faults or any(word.name for word in left):

@@ -1,20 +1,24 @@
-"""How many people can vote by a role: the platform counts them, and nobody keeps a list.
+"""How many people can vote by a role, where the platform counts them and nobody has a list.
 
-A poll keeps these numbers when it opens, and reads them again when it closes.
+When a poll opens it keeps places for those who have not pressed anything yet. Each first press takes one. When none is
+left, all who had the role are on the roll.
 """
 
 from __future__ import annotations
 
 import json
+from collections import Counter
 from collections.abc import Mapping
 from dataclasses import replace
+from datetime import timedelta
+from typing import Final
 
 from bot.feature import Call
-from bot.place_events import RoleCounted, StakeholderChosen
+from bot.place_events import RolesCounted, StakeholderChosen
 from bot.record.chain import Canonical
 from commands.poll.details import open_polls, roll_as_json, roll_of
 from commands.poll.managing import add_entry
-from commands.poll.rules.terms import RollSize
+from commands.poll.rules.terms import RollSize, with_member, without_member
 from commands.poll.values import CARD
 from storage import outbox
 from storage.groups import marks
@@ -22,73 +26,70 @@ from storage.polls import polls, rolls, speakers
 from storage.polls.polls import Poll
 from storage.session import Session
 
+RECOUNTED: Final = timedelta(minutes=10)
+"""A count that comes later than this after the opening could include people who took the role for this poll."""
+
 
 def with_unmet(roll: tuple[RollSize, ...], unmet: Mapping[str, int]) -> tuple[RollSize, ...]:
-    """The roll with people who can vote by a role, and have not pressed anything yet."""
+    """The roll with so many more who can vote for each stakeholder group."""
+    missing = (RollSize(name, 0, 0) for name in unmet if all(size.stakeholder != name for size in roll))
     return tuple(
         replace(size, seats=size.seats + more, available=size.available + more)
         if (more := unmet.get(size.stakeholder, 0))
         else size
-        for size in roll
+        for size in (*roll, *missing)
     )
 
 
-def at_opening(tx: Session, group_id: int) -> str:
-    """For `poll.marks`: by stakeholder group, how many people have its roles. Empty where there are none."""
-    people = marks.people(tx, group_id)
-    return json.dumps(people, ensure_ascii=False) if people else ""
+def kept_places(poll: Poll) -> Counter[str]:
+    """How many places are still free, by stakeholder group."""
+    return Counter(json.loads(poll.marks or "{}"))
 
 
-def role_counted(call: Call[Session], event: RoleCounted) -> None:
-    """A poll that opened since the last count begins with the new number."""
-    for poll in open_polls(call.tx, call.group.id):
-        if not event.more or not poll.marks or poll.opens_at <= event.last_at:
+def places_as_json(places: Mapping[str, int]) -> str:
+    """For `poll.marks`."""
+    free = {stakeholder: count for stakeholder, count in places.items() if count > 0}
+    return json.dumps(free, ensure_ascii=False) if free else ""
+
+
+def roles_counted(call: Call[Session], event: RolesCounted) -> None:
+    """A poll opens with the last count. The one that was asked for then corrects it."""
+    tx = call.tx
+    for poll in open_polls(tx, call.group.id):
+        if poll.asks_everybody or not max(event.last_at, call.at - RECOUNTED) < poll.opens_at:
             continue
-        more = max(event.more, -_unmet(call.tx, poll, event.stakeholder))
-        kept = json.loads(poll.marks)
-        kept[event.stakeholder] = kept.get(event.stakeholder, 0) + event.more
-        roll = with_unmet(roll_of(poll), {event.stakeholder: more})
-        polls.change(call.tx, poll.id, roll=roll_as_json(roll), marks=json.dumps(kept, ensure_ascii=False))
-        outbox.refresh_cards(call.tx, CARD, poll.key)
-
-
-def _unmet(tx: Session, poll: Poll, stakeholder: str) -> int:
-    size = next((each.seats for each in roll_of(poll) if each.stakeholder == stakeholder), 0)
-    return max(size - rolls.how_many(tx, poll.id, stakeholder), 0)
-
-
-def with_role_members(tx: Session, poll: Poll, roll: Mapping[str, RollSize], stakeholder: str) -> RollSize:
-    """How many can vote for a stakeholder group once somebody with its role has come. They were counted already, unless
-    the role has grown."""
-    size = roll.get(stakeholder) or RollSize(stakeholder, 0, 0)
-    more = max(rolls.how_many(tx, poll.id, stakeholder) - size.seats, 0)
-    return RollSize(stakeholder, size.seats + more, size.available + more)
+        places = Counter(marks.unmet(tx, call.group.id))
+        more = places.copy()
+        more.subtract(kept_places(poll))
+        if any(more.values()):
+            polls.change(
+                tx, poll.id, roll=roll_as_json(with_unmet(roll_of(poll), more)), marks=places_as_json(places)
+            )
+            outbox.refresh_cards(tx, CARD, poll.key)
 
 
 def stakeholder_chosen(call: Call[Session], event: StakeholderChosen) -> None:
-    """What they voted counts for the other stakeholder group now."""
-    for poll in open_polls(call.tx, call.group.id):
-        if rolls.by_number(call.tx, poll.id, event.participant) is None:
+    """What they voted counts for the other stakeholder group now. If they were counted in both, they take the place
+    that was kept for them there."""
+    tx, stakeholder = call.tx, event.stakeholder
+    for poll in open_polls(tx, call.group.id):
+        place = rolls.by_number(tx, poll.id, event.participant)
+        if place is None or rolls.seat_on_roll(tx, poll.id, event.participant) is None:
             continue
-        speakers.move(call.tx, poll.id, event.participant, event.stakeholder)
-        now = {size.stakeholder: size for size in roll_of(poll)}
-        now[event.stakeholder] = with_role_members(call.tx, poll, now, event.stakeholder)
-        polls.change(call.tx, poll.id, roll=roll_as_json(tuple(now.values())))
-        new: dict[str, Canonical] = {"participant": event.participant, "stakeholder": event.stakeholder}
+        speakers.move(tx, poll.id, event.participant, stakeholder)
+        roll, places = (
+            without_member(roll_of(poll), place.stakeholder, available=place.available),
+            kept_places(poll),
+        )
+        if places[stakeholder] > marks.unmet(tx, poll.group_id).get(stakeholder, 0):
+            places[stakeholder] -= 1
+            roll = with_unmet(roll, {stakeholder: -1})
+        roll = with_member(with_unmet(roll, {stakeholder: 0}), stakeholder, available=place.available)
+        polls.change(tx, poll.id, roll=roll_as_json(roll), marks=places_as_json(places))
+        new: dict[str, Canonical] = {"participant": event.participant, "stakeholder": stakeholder}
         add_entry(call, poll, "poll.spoke", None, new)
 
 
 def how_many_unmet(tx: Session, poll: Poll) -> int:
-    """How many can vote and have not pressed anything yet."""
-    return sum(_unmet(tx, poll, size.stakeholder) for size in roll_of(poll)) if poll.marks else 0
-
-
-def at_close(tx: Session, poll: Poll) -> str:
-    """For `poll.marks` of a closed poll: the numbers at its opening, and now."""
-    if not poll.marks:
-        return ""
-    now = marks.people(tx, poll.group_id)
-    then = json.loads(poll.marks)
-    return json.dumps(
-        {name: [number, now.get(name, number)] for name, number in then.items()}, ensure_ascii=False
-    )
+    """How many can still vote and have not pressed anything yet. Nobody waits for those who lost the role meanwhile."""
+    return (kept_places(poll) & Counter(marks.unmet(tx, poll.group_id))).total() if poll.marks else 0
