@@ -8,7 +8,7 @@ from xml.etree import ElementTree as ET
 
 import pytest
 
-from docs.pictures import discord, languages, make, sheet, slack
+from docs.pictures import discord, languages, make, sheet, slack, web
 from tests.browser import Browser, overflow
 
 PICTURES = sorted(make.FOLDER.glob("*.play"))
@@ -73,3 +73,15 @@ def luminance(colour: str) -> float:
         part / 12.92 if part <= 0.04045 else ((part + 0.055) / 1.055) ** 2.4 for part in parts
     )
     return 0.2126 * red + 0.7152 * green + 0.0722 * blue
+
+
+async def test_a_page_is_taken_by_day_and_by_night(
+    browser: Browser, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """As `python -m docs.pictures.web` does for each of its pages."""
+    monkeypatch.setattr(web, "FOLDER", tmp_path)
+    async with web.public() as group:
+        await web.take(browser, "decision", f"{group}/D-1")
+    day, night = ((tmp_path / f"decision{end}.webp").read_bytes() for end in ("", "-dark"))
+    assert day[8:12] == b"WEBP"
+    assert day != night

@@ -1,4 +1,4 @@
-"""`make bench`: prints all measures as a table and writes them to `bench.json`."""
+"""`make bench`: prints each measure as soon as it is known, and adds it to `bench.json`."""
 
 from __future__ import annotations
 
@@ -6,6 +6,7 @@ import gc
 import json
 import logging
 import sys
+import traceback
 from pathlib import Path
 
 from bot.app.process import GARBAGE
@@ -41,26 +42,36 @@ BENCHES = {
 }
 
 
-def main(wanted: list[str]) -> None:
-    """Runs the benches named, or all of them."""
-    gc.set_threshold(GARBAGE)  # As the program does.
-    logging.disable(logging.WARNING)  # Weeks pass at once in some of them, and what came late is told.
+def main(wanted: list[str]) -> int:
+    """Runs the benches named, or all of them. Returns the exit code: a bench that fails does not stop the others."""
+    if unknown := [name for name in wanted if name not in BENCHES]:
+        print(f"There is no bench {unknown[0]}. There are: {', '.join(BENCHES)}", file=sys.stderr)
+        return 2
     measures: list[Measure] = []
-    print(f"{'measure':24} {'value':>12} {'unit':10} {'floor':>12} {'ratio':>8}", flush=True)
-    for name, run in BENCHES.items():
-        if not wanted or name in wanted:
-            for measure in run():
+    failed: list[str] = []
+    print(f"{'measure':34} {'value':>12} {'unit':10} {'floor':>12} {'ratio':>8}", flush=True)
+    for name in wanted or BENCHES:
+        try:
+            for measure in BENCHES[name]():
                 measures.append(measure)
                 print(_line(measure), flush=True)
-    written = json.dumps([measure.to_json() for measure in measures], indent=1)
-    Path("bench.json").write_text(written + "\n", encoding="utf-8")
+                lines = ",\n".join(json.dumps(each.to_json()) for each in measures)
+                Path("bench.json").write_text(f"[\n{lines}\n]\n", encoding="utf-8")
+        except Exception:  # noqa: BLE001 - it is printed, and the run fails
+            traceback.print_exc()
+            failed.append(name)
+    if failed:
+        print(f"Failed: {', '.join(failed)}. The others are in bench.json.", file=sys.stderr)
+    return 1 if failed else 0
 
 
 def _line(measure: Measure) -> str:
     floor = "" if measure.floor is None else f"{measure.floor:12,.4f}"
     ratio = "" if measure.ratio is None else f"{measure.ratio:7.2f}×"
-    return f"{measure.name:24} {measure.value:12,.4f} {measure.unit:10} {floor:>12} {ratio:>8}"
+    return f"{measure.name:34} {measure.value:12,.4f} {measure.unit:10} {floor:>12} {ratio:>8}"
 
 
 if __name__ == "__main__":
-    main(sys.argv[1:])
+    gc.set_threshold(GARBAGE)  # As the program does.
+    logging.disable(logging.WARNING)  # Weeks pass at once in some of them, and what came late is told.
+    sys.exit(main(sys.argv[1:]))

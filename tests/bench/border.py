@@ -30,10 +30,11 @@ from bot.frozen import frozen
 from bot.ports import ADDRESSES
 from bot.system import SystemClock, VirtualClock
 from storage.vault import StoredVault
-from tests.adapters.program import WORDS, environment, free_port
+from tests.adapters.program import environment, free_port, started
 from tests.adapters.slack.people import signed
 from tests.bench.attacks import ATTACKS
 from tests.bench.hall import folder
+from tests.bench.measure import worked
 
 MEMBERS, POLLS, ACTIONS, MAILS = 300, 60, 100, 300
 RATE, SECONDS = 20, 6.0
@@ -124,11 +125,7 @@ class Program:
     @property
     def worked(self) -> float:
         """Seconds of the processor that it has taken, in all its threads."""
-        worked = 0
-        for thread in Path(f"/proc/{self.process}/task").iterdir():
-            with suppress(OSError):  # It has just ended.
-                worked += int((thread / "schedstat").read_text().split()[0])
-        return worked / 1e9
+        return worked(self.process)
 
 
 @asynccontextmanager
@@ -148,9 +145,7 @@ async def running(place: Path) -> AsyncIterator[Program]:
         CONVENOR_TRUSTED_PROXY="127.0.0.1",
     )  # fmt: skip
     with (place / "log").open("wb") as log:
-        process = await asyncio.create_subprocess_exec(
-            *WORDS, "run", env=given, cwd=place, stdout=log, stderr=log
-        )
+        process = started(["run"], place, given, out=log, err=log)
         try:
             yield Program(port, process.pid, url)
         finally:
@@ -256,9 +251,9 @@ async def _main(names: list[str]) -> None:
             print(f"{name:16} {votes}", flush=True)
 
 
-def main() -> None:
-    asyncio.run(_main(sys.argv[1:] or list(ATTACKS)))
+def main(names: list[str]) -> None:
+    asyncio.run(_main(names or list(ATTACKS)))
 
 
 if __name__ == "__main__":
-    main()
+    main(sys.argv[1:])

@@ -11,7 +11,7 @@ from statistics import median
 from bot.boundary import Reply
 from bot.text.plain import plain_reply
 from tests.bench.hall import CREATOR, Hall, folder, voter
-from tests.bench.measure import Measure, at_most
+from tests.bench.measure import Measure, Times, seconds
 
 SIZES = (100, 10_000, 100_000)
 SHOWS = 5
@@ -30,23 +30,24 @@ async def _size(size: int) -> list[Measure]:
         await hall.fill()
         await hall.cast_all()
         bare = _bare_count(hall)
-        shows = []
+        shows, closing = Times(), Times()
         for _ in range(SHOWS):
-            start = time.perf_counter()
-            await hall.says(CREATOR, "/poll show P-1")
-            shows.append(time.perf_counter() - start)
+            with shows.round():
+                await hall.says(CREATOR, "/poll show P-1")
         before = _peak_mib()
-        start = time.perf_counter()
-        await hall.close_polls()
-        closing = time.perf_counter() - start
+        with closing.round():
+            await hall.close_polls()
         grown = _peak_mib() - before
         closed = await hall.says(CREATOR, "/poll show P-1")
-        assert "33333" in repr(closed) or size < 100_000, "the poll has not been counted"
+        assert isinstance(closed, Reply)
+        yes = (size + 2) // 3
+        assert str(yes) in plain_reply(closed, closed.reader).replace(",", ""), (
+            "the poll has not been counted"
+        )
         await hall.app.close()
-    show = median(shows)
     return [
-        Measure(f"show.{size}_s", show, "s", bare, bare / show),
-        Measure(f"close.{size}_s", closing, "s", bare, bare / closing),
+        seconds(f"show.{size}_s", shows, bare),
+        seconds(f"close.{size}_s", closing, bare),
         Measure(f"close.{size}_mib", grown, "MiB"),
     ]
 
@@ -61,32 +62,30 @@ async def _parts() -> list[Measure]:
         votes = []
         for number in range(PEOPLE):
             start = time.perf_counter()
-            await hall.says(
-                voter(number), "/vote P-1 yes" if number % 3 else "/vote P-1 no 1 to 50, yes 51 to 100"
-            )
+            mixed = f"no 1 to {PARTS // 2}, yes {PARTS // 2 + 1} to {PARTS}"
+            await hall.says(voter(number), f"/vote P-1 {'yes' if number % 3 else mixed}")
             votes.append(time.perf_counter() - start)
-        start = time.perf_counter()
-        await hall.close_polls()
-        closing = time.perf_counter() - start
+        closing = Times()
+        with closing.round():
+            await hall.close_polls()
         closed = await hall.says(CREATOR, "/poll show P-1")
         assert isinstance(closed, Reply)
-        assert "100 of 100" in plain_reply(closed, closed.reader), closed
+        assert f"{PARTS} of {PARTS}" in plain_reply(closed, closed.reader), closed
         await hall.app.close()
     return [
         Measure("parts.open_s", opening, "s"),
         Measure("parts.vote_ms", 1000 * median(votes), "ms"),
-        at_most("parts.close_s", closing, "s", 2.0),
+        seconds("parts.close_s", closing, 2.0),
     ]
 
 
-def _bare_count(hall: Hall) -> float:
-    with sqlite3.connect(hall.path) as connection:
-        start = time.perf_counter()
+def _bare_count(hall: Hall) -> Times:
+    taken = Times()
+    with sqlite3.connect(hall.path) as connection, taken.round():
         connection.execute(
             "SELECT roll.stakeholder, ballot.choice, count(*) FROM ballot JOIN roll USING (poll_id, seat_id)"
             " WHERE ballot.poll_id = 1 GROUP BY roll.stakeholder, ballot.choice"
         ).fetchall()
-        taken = time.perf_counter() - start
     connection.close()
     return taken
 

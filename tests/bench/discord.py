@@ -8,15 +8,18 @@ import asyncio
 import os
 import sys
 import time
+from collections import defaultdict
 from collections.abc import Coroutine, Iterator
+from dataclasses import dataclass, field
 from pathlib import Path
 from statistics import median, quantiles
 from typing import Any
 
 from tests.adapters.discord import payloads
 from tests.adapters.discord.double import Discord
+from tests.adapters.program import free_port
 from tests.bench.hall import folder
-from tests.bench.measure import Measure, Pace, rate
+from tests.bench.measure import Measure, Pace, rates
 
 ROOT = Path(__file__).parents[2]
 ROUNDS, CALLS, WARM = 5, 2000, 500
@@ -25,27 +28,33 @@ FLIGHTS = (1, 50)
 STRANGER, MEMBER = payloads.user("700000000000000001", "ana"), payloads.user("700000000000000002", "ben")
 
 
+@dataclass(slots=True)
+class Rounds:
+    """Answers a second, and the median and the 99th percentile of what one takes in each round, in ms."""
+
+    pace: Pace = field(default_factory=Pace)
+    p50: list[float] = field(default_factory=list)
+    p99: list[float] = field(default_factory=list)
+
+
+Results = dict[int | str, Rounds]
+"""By how many are in flight, and "member"."""
+
+
 def run() -> Iterator[Measure]:
     ours, floor = asyncio.run(_both())
     for flight in FLIGHTS:
         mine, bare = ours[flight], floor[flight]
-        yield rate(f"discord.me_{flight}", "/s", [each[0] for each in mine], [each[0] for each in bare])
-        worked = ([each[3] for each in mine], [each[3] for each in bare])
-        yield rate(f"discord.me_{flight}.processor", "/s", *worked)
-        for place, name in ((1, "p50"), (2, "p99")):
-            value, least = median(each[place] for each in mine), median(each[place] for each in bare)
-            yield Measure(f"discord.me_{flight}_{name}_ms", value, "ms", least, least / value)
-    member, bare = ours[-FLIGHTS[-1]], floor[FLIGHTS[-1]]
-    yield rate("discord.me_member", "/s", [each[0] for each in member], [each[0] for each in bare])
+        yield from rates(f"discord.me_{flight}", "/s", mine.pace, bare.pace)
+        # People wait by the clock, so these have no ratio.
+        yield Measure(f"discord.me_{flight}_p50_ms", median(mine.p50), "ms", median(bare.p50))
+        yield Measure(f"discord.me_{flight}_p99_ms", median(mine.p99), "ms", median(bare.p99))
+    yield from rates("discord.me_member", "/s", ours["member"].pace, floor[FLIGHTS[-1]].pace)
 
 
-Rounds = dict[int, list[tuple[float, float, float, float]]]
-"""By how many are in flight; below zero for the member."""
-
-
-async def _both() -> tuple[Rounds, Rounds]:
-    ours: Rounds = {flight: [] for flight in (*FLIGHTS, -FLIGHTS[-1])}
-    floor: Rounds = {flight: [] for flight in FLIGHTS}
+async def _both() -> tuple[Results, Results]:
+    ours: Results = defaultdict(Rounds)
+    floor: Results = defaultdict(Rounds)
     with folder() as place:
         for _ in range(ROUNDS):
             await _patiently(_measured(floor, place, bare=True))
@@ -61,7 +70,7 @@ async def _patiently(measuring: Coroutine[Any, Any, None]) -> None:
     await task
 
 
-async def _measured(results: Rounds, place: Path, *, bare: bool) -> None:
+async def _measured(results: Results, place: Path, *, bare: bool) -> None:
     discord = Discord(checks=False)
     discord.patience = None
     await discord.start()
@@ -75,7 +84,7 @@ async def _measured(results: Rounds, place: Path, *, bare: bool) -> None:
             "CONVENOR_DISCORD_API_URL": discord.base,
             "CONVENOR_DISCORD_GATEWAY_URL": f"ws://127.0.0.1:{discord.port}/gateway",
             "CONVENOR_DATABASE_URL": f"sqlite:///{place / 'bench.db'}",
-            "CONVENOR_WEB_PORT": "8399",
+            "CONVENOR_WEB_PORT": str(free_port()),
         },
         stdout=asyncio.subprocess.DEVNULL,
         stderr=asyncio.subprocess.DEVNULL,
@@ -84,24 +93,20 @@ async def _measured(results: Rounds, place: Path, *, bare: bool) -> None:
         await discord.until(lambda: discord.identified > 0, None)
         await asyncio.gather(*(_use(discord, STRANGER, "inbox") for _ in range(WARM)))
         for flight in FLIGHTS:
-            results[flight].append(await _round(discord, flight, STRANGER, process.pid))
+            await _round(results[flight], discord, flight, STRANGER, process.pid)
         if not bare:
-            if not results[-FLIGHTS[-1]]:
+            if "member" not in results:
                 await _use(discord, MEMBER, "wg", line="group create Small")
                 await _use(discord, MEMBER, "wg", line="member join government")
             await asyncio.gather(*(_use(discord, MEMBER, "inbox") for _ in range(WARM)))
-            results[-FLIGHTS[-1]].append(await _round(discord, FLIGHTS[-1], MEMBER, process.pid))
+            await _round(results["member"], discord, FLIGHTS[-1], MEMBER, process.pid)
     finally:
         process.terminate()
         await process.wait()
         await discord.stop()
 
 
-async def _round(
-    discord: Discord, flight: int, who: dict[str, Any], process: int
-) -> tuple[float, float, float, float]:
-    """Answers a second, the median and the 99th percentile of what one takes, in ms, and answers a second in which the
-    processor worked for that process."""
+async def _round(rounds: Rounds, discord: Discord, flight: int, who: dict[str, Any], process: int) -> None:
     left = CALLS
     taken: list[float] = []
 
@@ -115,7 +120,10 @@ async def _round(
     with pace.of(CALLS):
         await asyncio.gather(*(one_after_the_other() for _ in range(flight)))
     cuts = quantiles(taken, n=100)
-    return pace.clock[0], 1000 * cuts[49], 1000 * cuts[98], pace.processor[0]
+    rounds.pace.clock += pace.clock
+    rounds.pace.processor += pace.processor
+    rounds.p50.append(1000 * cuts[49])
+    rounds.p99.append(1000 * cuts[98])
 
 
 async def _use(discord: Discord, who: dict[str, Any], command: str, **given: str) -> float:

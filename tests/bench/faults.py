@@ -36,7 +36,7 @@ from tests.storage.crash import GROUP, request, survived
 from tests.storage.wire import Wire
 from tests.world import START
 
-KILLS, RESTORES = 100, 40
+KILLS, RESTORES, LEAPS = 100, 40, 50
 SHORTEST, LONGEST = 0.05, 0.6
 """Seconds between two kills."""
 LENGTHS = {
@@ -202,7 +202,7 @@ def scenes(wanted: list[str], folder: Path, fresh: Callable[[], str] | None) -> 
         full.mkdir()
         yield "the disk is full, SQLite", 20, disk(full, 20)
     if not wanted or "clock" in wanted:
-        yield "the clock leaps, ahead or back", 50, clock(sqlite(), 50)
+        yield "the clock leaps, ahead or back", LEAPS, clock(sqlite(), LEAPS)
 
 
 Scene = tuple[str, int, Coroutine[Any, Any, Tally]]
@@ -211,7 +211,6 @@ _NUMBERS = count()
 
 def main(wanted: list[str]) -> int:
     """Returns 1 where anything was lost or repeated."""
-    logging.disable(logging.CRITICAL)
     shared = postgres.make_folder()
     watcher = postgres.watch(shared)
     whole = NOTHING
@@ -219,7 +218,8 @@ def main(wanted: list[str]) -> int:
     print("|---|---|---|---|---|", flush=True)
     try:
         try:
-            fresh = partial(postgres.Databases(shared).fresh, empty=True)
+            needs_server = not wanted or "kills" in wanted or "commits" in wanted
+            fresh = partial(postgres.Databases(shared).fresh, empty=True) if needs_server else None
         except postgres.NoServer:
             fresh = None
         with TemporaryDirectory(prefix="convenor-") as folder:
@@ -235,4 +235,5 @@ def main(wanted: list[str]) -> int:
 
 
 if __name__ == "__main__":
+    logging.disable(logging.CRITICAL)
     sys.exit(main(sys.argv[1:]))

@@ -4,7 +4,6 @@ messages of a large group."""
 from __future__ import annotations
 
 import asyncio
-import time
 from collections.abc import Iterator
 from datetime import timedelta
 
@@ -12,7 +11,7 @@ from adapters.console.gateway import PLATFORM, Recorder
 from bot.app.wiring import build
 from tests import growth
 from tests.bench.hall import CREATOR, Hall, folder, voter
-from tests.bench.measure import Measure, at_most, worked
+from tests.bench.measure import Measure, Times, at_most, seconds, worked
 
 MOST_GROWTH = 1.2
 """How many times as many steps of SQLite 1,000 groups may take as 10."""
@@ -29,13 +28,13 @@ def run() -> Iterator[Measure]:
         few, many = asyncio.run(growth.measure(place))
     for name in ("vote", "inbox"):
         yield at_most(f"growth.{name}", many[name] / few[name], "times", MOST_GROWTH)
-    yield at_most(f"opening.{MEMBERS}_wait_s", asyncio.run(_slowest_vote()), "s", MOST_WAIT)
+    yield seconds(f"opening.{MEMBERS}_wait_s", asyncio.run(_slowest_vote()), MOST_WAIT)
     yield at_most("daily.message_s", asyncio.run(_daily_message()), "s", MOST_MESSAGE)
 
 
-async def _slowest_vote() -> float:
+async def _slowest_vote() -> Times:
     """While a poll opens, and its members are noted for the daily message."""
-    taken, opened = [], False
+    taken, opened = Times(), False
     with folder() as place:
         hall = Hall(place, MEMBERS)
         await hall.fill()
@@ -44,9 +43,10 @@ async def _slowest_vote() -> float:
         async def vote() -> None:
             number = 0
             while not opened:
-                start = time.perf_counter()
-                await hall.says(voter(number), "/vote P-1 yes")
-                taken.append(time.perf_counter() - start)
+                with taken.round():
+                    await hall.says(
+                        voter(number % MEMBERS), f"/vote P-1 {('yes', 'no')[number // MEMBERS % 2]}"
+                    )
                 number += 1
 
         voting = asyncio.create_task(vote())
@@ -57,7 +57,8 @@ async def _slowest_vote() -> float:
         opened = True
         await voting
         await hall.app.close()
-    return max(taken)
+    taken.clock, taken.processor = [max(taken.clock)], [max(taken.processor)]
+    return taken
 
 
 async def _daily_message() -> float:

@@ -3,10 +3,9 @@
 from __future__ import annotations
 
 import gc
-import os
 import time
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from dataclasses import asdict
 from pathlib import Path
 from statistics import median
@@ -19,8 +18,9 @@ ROUNDS = 5
 
 @frozen
 class Measure:
-    """`floor` is what the same work costs at the least, in the same unit; `ratio` is how we compare:
-    above 1 we are better than the floor. Both are None where there is nothing to compare with."""
+    """`floor` is what the same work costs at the least, or our aim, in the same unit. `ratio` is how we compare:
+    above 1 we are better. It is of the processor's time, since the clock measures the disk and other programs.
+    Both are None where there is nothing to compare with."""
 
     name: str
     value: float
@@ -51,7 +51,7 @@ NOTHING = Tally(0, 0, 0)
 
 
 def rate(name: str, unit: str, ours: list[float], floor: list[float]) -> Measure:
-    """Rates (more is better), measured in turn: the ratio is the median of the rounds' ratios."""
+    """Things in a second of the processor, measured in turn: the ratio is the median of the rounds' ratios."""
     ratios = [mine / least for mine, least in zip(ours, floor, strict=True)]
     return Measure(name, median(ours), unit, median(floor), median(ratios))
 
@@ -62,11 +62,40 @@ def at_most(name: str, value: float, unit: str, aim: float) -> Measure:
 
 
 def worked(process: int | None = None) -> float:
-    """Seconds that the processor worked for a process so far, by its number; None for this one."""
+    """Seconds that the processor worked for a process so far, by its number; None for this one. Of other processes
+    only Linux tells it, and without the threads that have ended."""
     if process is None:
         return time.process_time()
-    _, _, rest = Path(f"/proc/{process}/stat").read_text(encoding="ascii").rpartition(")")
-    return sum(map(int, rest.split()[11:13])) / os.sysconf("SC_CLK_TCK")
+    nanoseconds = 0
+    for thread in Path(f"/proc/{process}/task").iterdir():
+        with suppress(OSError):  # It has just ended.
+            nanoseconds += int((thread / "schedstat").read_text(encoding="ascii").split()[0])
+    return nanoseconds / 1e9
+
+
+class Times:
+    """Seconds that each round took: by the clock, and of the processor."""
+
+    def __init__(self, process: int | None = None) -> None:
+        self.clock: list[float] = []
+        self.processor: list[float] = []
+        self._process = process
+
+    @contextmanager
+    def round(self) -> Iterator[None]:
+        clock, processor = time.perf_counter(), worked(self._process)
+        yield
+        self.clock.append(time.perf_counter() - clock)
+        self.processor.append(worked(self._process) - processor)
+
+
+def seconds(name: str, ours: Times, floor: Times | float) -> Measure:
+    """The median of the rounds, beside a floor or an aim."""
+    if isinstance(floor, Times):
+        least, least_work = median(floor.clock), median(floor.processor)
+    else:
+        least = least_work = floor
+    return Measure(name, median(ours.clock), "s", least, least_work / median(ours.processor))
 
 
 class Pace:
@@ -88,8 +117,10 @@ class Pace:
 
 
 def rates(name: str, unit: str, ours: Pace, floor: Pace) -> Iterator[Measure]:
-    yield rate(name, unit, ours.clock, floor.clock)
-    yield rate(f"{name}.processor", unit, ours.processor, floor.processor)
+    """Things in a second of the clock, then in a second of the processor. Both have the same ratio."""
+    working = rate(f"{name}.processor", unit, ours.processor, floor.processor)
+    yield Measure(name, median(ours.clock), unit, median(floor.clock), working.ratio)
+    yield working
 
 
 def timed(act: Callable[[], object]) -> float:

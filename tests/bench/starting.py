@@ -9,31 +9,37 @@ import sys
 import time
 from collections.abc import Iterator
 from pathlib import Path
+from resource import RUSAGE_CHILDREN, getrusage
 from statistics import median
 
 from tests.bench.hall import folder
-from tests.bench.measure import ROUNDS, Measure
+from tests.bench.measure import ROUNDS, Measure, Times, seconds, worked
 
 ROOT = Path(__file__).parents[2]
 
 
 def run() -> Iterator[Measure]:
-    empty = median(_seconds("-c", "pass") for _ in range(ROUNDS))
-    helped = median(_seconds("-m", "bot", "--help") for _ in range(ROUNDS))
-    yield Measure("startup.help_s", helped, "s", empty, empty / helped)
-    ready, memory = zip(*(_served() for _ in range(ROUNDS)), strict=True)
-    yield Measure("startup.ready_s", median(ready), "s", empty, empty / median(ready))
+    empty = _started("-c", "pass")
+    yield seconds("startup.help_s", _started("-m", "bot", "--help"), empty)
+    ready = Times()
+    memory = [_served(ready) for _ in range(ROUNDS)]
+    yield seconds("startup.ready_s", ready, empty)
     yield Measure("memory.idle_mib", median(memory), "MiB")
 
 
-def _seconds(*arguments: str) -> float:
-    start = time.perf_counter()
-    subprocess.run([sys.executable, *arguments], cwd=ROOT, check=True, capture_output=True)
-    return time.perf_counter() - start
+def _started(*arguments: str) -> Times:
+    taken = Times()
+    for _ in range(ROUNDS):
+        clock, before = time.perf_counter(), getrusage(RUSAGE_CHILDREN)
+        subprocess.run([sys.executable, *arguments], cwd=ROOT, check=True, capture_output=True)
+        after = getrusage(RUSAGE_CHILDREN)
+        taken.clock.append(time.perf_counter() - clock)
+        taken.processor.append(after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime)
+    return taken
 
 
-def _served() -> tuple[float, float]:
-    """Seconds from the start until a first command is answered, and the memory in MiB then."""
+def _served(ready: Times) -> float:
+    """Adds how long it takes until a first command is answered. Returns the memory in MiB then."""
     with folder() as place:
         environment = {**os.environ, "CONVENOR_DATABASE_URL": f"sqlite:///{place / 'convenor.db'}"}
         start = time.perf_counter()
@@ -45,14 +51,13 @@ def _served() -> tuple[float, float]:
         assert process.stdout is not None
         process.stdin.write("/settings zone:Europe/Paris\n")
         process.stdin.flush()
-        for line in process.stdout:
-            if "Paris" in line:
-                break
-        ready = time.perf_counter() - start
+        assert any("Paris" in line for line in process.stdout), "it did not answer"
+        ready.clock.append(time.perf_counter() - start)
+        ready.processor.append(worked(process.pid))
         status = Path(f"/proc/{process.pid}/status").read_text(encoding="ascii")
         memory = re.search(r"VmRSS:\s+(\d+)", status)
         assert memory is not None
         process.stdin.close()
         process.wait(timeout=20)
         process.stdout.close()
-        return ready, int(memory[1]) / 1024
+        return int(memory[1]) / 1024

@@ -1,0 +1,101 @@
+"""Each bench runs to its end, as small as it can be. What it measures then means nothing."""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Iterator
+from importlib import import_module
+from pathlib import Path
+
+import pytest
+
+from tests.adapters.program import ROOT
+from tests.bench import __main__ as bench
+from tests.bench import border, faults, vote
+from tests.bench.measure import Measure
+
+SMALL: dict[str, dict[str, object]] = {
+    "tests.bench.dispatch": {"ROUNDS": 1, "CALLS": 5},
+    "tests.bench.languages": {"ROUNDS": 1, "CALLS": 5},
+    "tests.bench.ballots": {"ROUNDS": 1, "VOTERS": 5, "BALLOTS": 10},
+    "tests.bench.vote": {"VOTERS": 5, "WARM": 3},
+    "tests.growth": {"FEW": 2, "MANY": 3},
+    "tests.bench.growth": {"MEMBERS": 5, "READERS": 5},
+    "tests.bench.closing": {"SIZES": (20,), "SHOWS": 1, "PEOPLE": 6, "PARTS": 4},
+    "tests.bench.digests": {"ROUNDS": 1, "MEMBERS": 5, "CLOSED": 3, "OPEN": 2, "VOTED": 1, "ACTIONS": 4},
+    "tests.bench.timers": {"WAITING": 10, "DUE": 3, "MEMBERS": 3, "LOOKS": 2},
+    "tests.bench.starting": {"ROUNDS": 1},
+    "tests.bench.slack": {"ROUNDS": 1, "CALLS": 8, "AT_ONCE": 2},
+    "tests.bench.discord": {"ROUNDS": 1, "CALLS": 4, "WARM": 2},
+    "tests.bench.web": {"ROUNDS": 1, "READS": 2, "READERS": 2},
+    "tests.bench.border": {"MEMBERS": 3, "POLLS": 2, "ACTIONS": 2, "MAILS": 2, "SECONDS": 0.1},
+    "tests.bench.faults": {"LEAPS": 2},
+}
+OF_PROCESSES = {"starting", "slack", "discord"}
+on_linux = pytest.mark.skipif(
+    not Path("/proc/self/schedstat").exists(), reason="Only Linux tells how long another process has worked."
+)
+
+
+@pytest.fixture(autouse=True)
+def small(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+    monkeypatch.chdir(tmp_path)
+    for module, sizes in SMALL.items():
+        for name, size in sizes.items():
+            monkeypatch.setattr(import_module(module), name, size)
+
+
+def written() -> list[str]:
+    """The names in bench.json."""
+    return [each["name"] for each in json.loads(Path("bench.json").read_text(encoding="utf-8"))]
+
+
+def without_sizes(name: str) -> str:
+    return re.sub(r"(?<=\.)\d+", "N", name)
+
+
+@pytest.mark.parametrize(
+    "name", [pytest.param(name, marks=[on_linux] * (name in OF_PROCESSES)) for name in bench.BENCHES]
+)
+def test_a_bench_gives_what_the_page_about_speed_names(name: str) -> None:
+    assert bench.main([name]) == 0
+    names = {without_sizes(each) for each in written()}
+    subjects = {each.partition(".")[0] for each in names}
+    aims = re.findall(
+        r"^\| (`.*?) \|", (ROOT / "docs" / "speed.md").read_text(encoding="utf-8"), re.MULTILINE
+    )
+    named = {without_sizes(each) for each in re.findall(r"`([\w.]+)`", " ".join(aims))}
+    assert {each for each in named if each.partition(".")[0] in subjects} <= names
+
+
+def test_a_bench_that_fails_loses_nothing_that_was_measured(
+    monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    def breaks() -> Iterator[Measure]:
+        yield Measure("first", 1.0, "s")
+        assert written() == ["first"], "it is written at once"
+        raise OSError
+
+    monkeypatch.setitem(bench.BENCHES, "breaks", breaks)
+    assert bench.main(["breaks", "dispatch"]) == 1
+    assert written() == ["first", "dispatch.prepare", "dispatch.prepare.processor"]
+    assert "OSError\nFailed: breaks." in capsys.readouterr().err
+    assert bench.main(["dispach"]) == 2
+
+
+def test_the_steps_of_a_vote(capsys: pytest.CaptureFixture[str]) -> None:
+    vote.main()
+    assert capsys.readouterr().out.count("\n") == len(vote.STEPS) + 4
+
+
+@on_linux
+def test_votes_during_an_attack(capsys: pytest.CaptureFixture[str]) -> None:
+    border.main(["silent"])
+    assert re.search(r"^silent +\d+", capsys.readouterr().out, re.MULTILINE)
+
+
+def test_the_table_of_faults(capsys: pytest.CaptureFixture[str]) -> None:
+    """Each fault has a test of its own in tests/bench/test_faults.py."""
+    assert faults.main(["clock"]) == 0
+    assert "| the clock leaps, ahead or back |" in capsys.readouterr().out
