@@ -63,12 +63,12 @@ def cured(word: str, language: str) -> tuple[str, ...]:
         if word[:end] in known and word[end:] in _joined(language):
             return (f"{word[:end]} {word[end:]}",)
     slips = {
-        each: _distance(word, each, wrong=1)
+        each: distance(word, each, wrong=1)
         for each in _cures(language)
         if _is_near(word, each)
-        and _distance(word, each, wrong=_WRONG) <= _MOST.get(min(len(word), len(each)), 2)
+        and distance(word, each, wrong=_WRONG) <= _MOST.get(min(len(word), len(each)), 2)
     }
-    return tuple(each for each, distance in slips.items() if distance == min(slips.values()))
+    return tuple(each for each, far in slips.items() if far == min(slips.values()))
 
 
 def _is_near(word: str, known: str) -> bool:
@@ -80,7 +80,7 @@ def _is_near(word: str, known: str) -> bool:
     return len(known) >= _SHORTEST and abs(len(word) - len(known)) < 3
 
 
-def _distance(one: str, other: str, *, wrong: float) -> float:
+def distance(one: str, other: str, *, wrong: float) -> float:
     """How many letters are missing, too many, or swapped with their neighbour. A `wrong` one counts so much."""
     rows = [[float(j) for j in range(len(other) + 1)]]
     for i, letter in enumerate(one):

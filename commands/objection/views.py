@@ -170,19 +170,18 @@ def _edit(objection: Objection) -> Button:
     return _of_its_poll(objection, Text("Edit question"), "poll amend", window="yes")
 
 
-def resolved(objection: Objection, answers: Sequence[tuple[Words, str]]) -> tuple[Block, ...]:
+def resolved(objection: Objection, answers: tuple[Button, ...]) -> tuple[Block, ...]:
     """`answers` that the person may want to give now, each with its value."""
     asks = Text("Resolved. Thank you. Do you agree now?") if answers else Text("Resolved. Thank you.")
-    return Paragraph(asks), *_vote(objection, answers)
+    return Paragraph(asks), *_vote(answers)
 
 
-def withdrawn(objection: Objection, answers: Sequence[tuple[Words, str]]) -> tuple[Block, ...]:
-    return Paragraph(Text("Withdrawn.")), *_vote(objection, answers)
+def withdrawn(objection: Objection, answers: tuple[Button, ...]) -> tuple[Block, ...]:
+    return Paragraph(Text("Withdrawn.")), *_vote(answers)
 
 
-def _vote(objection: Objection, answers: Sequence[tuple[Words, str]]) -> tuple[Block, ...]:
-    buttons = tuple(_of_its_poll(objection, label, "poll vote", choice=choice) for label, choice in answers)
-    return (Buttons(buttons),) if buttons else ()
+def _vote(answers: tuple[Button, ...]) -> tuple[Block, ...]:
+    return (Buttons(answers),) if answers else ()
 
 
 # What waits for somebody

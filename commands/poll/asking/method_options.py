@@ -189,8 +189,5 @@ def with_suggested_time(tx: Session, poll: Poll, rules: Rules, result: Result) -
     if rules.method is not Method.AVAILABILITY:
         return result
     zone = people.group_of(tx, poll.group_id).zone
-    answers = (
-        Answer(region, own or zone, choice)
-        for region, own, choice in ballots.regions(tx, poll.id, poll.version)
-    )
+    answers = (Answer(region, own or zone, choice) for region, own, choice in ballots.regions(tx, poll.id))
     return suggest(result, poll.options, answers, lambda at, zone: at.astimezone(ZoneInfo(zone)))

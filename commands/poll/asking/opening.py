@@ -20,7 +20,7 @@ from bot.refusals import Fault, Refusal
 from bot.text import Text
 from bot.text.catalog import translate
 from commands.poll import commands
-from commands.poll.asking import charter_limits, mentions
+from commands.poll.asking import charter_limits, edits, mentions
 from commands.poll.asking.budgets import must_have_poll_left
 from commands.poll.asking.repeating import begin, next_times
 from commands.poll.asking.validate import Draft, draft
@@ -46,6 +46,7 @@ from storage.groups import groups, people
 from storage.news import Notice
 from storage.polls import alternates, charters, looks, parts, polls, repeats, rolls, secret_ballots
 from storage.polls.polls import Asked, Poll
+from storage.polls.readings import EVERYBODY
 from storage.session import Session
 
 MORE_DAYS = Text("More time to vote")
@@ -228,10 +229,14 @@ def open_now(call: Call[Session], poll: Poll, roll: tuple[RollSize, ...], by: in
     for home in groups.homes(tx, group_id):
         outbox.post_card(tx, CARD, poll.key, home, at)
     news.note_all(tx, Notice(rolls.by_mail(tx, poll.id), closes_at), at)
+    if poll.parts:
+        parts.follow(tx, poll.id)
+    for poll_id, listed in edits.readings_of(
+        tx, poll, people.group_of(tx, group_id).language, EVERYBODY
+    ).items():
+        polls.change(tx, poll_id, readings=listed)
     now = polls.by_key(tx, group_id, poll.key)
     assert now is not None, "a poll that was just written"
-    if now.parts:
-        parts.follow(tx, now.id)
     members: dict[str, Canonical] = {"roll": _roll_facts(tx, now)}
     if substitutes := alternates.substitutes(tx, poll.id):
         members["substitutes"] = [
@@ -295,6 +300,7 @@ def reminder_of(poll: Poll) -> str:
 def facts_of(tx: Session, poll: Poll) -> dict[str, Canonical]:
     """What a poll asks, and by which rules, for the record."""
     optional: dict[str, Canonical] = {**Asked.of(poll), "options": list(poll.options)}
+    optional["digest"] = poll.digest
     optional["translations"] = json.loads(poll.translations or "{}")
     if poll.parts:
         optional["parts"] = [

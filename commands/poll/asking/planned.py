@@ -15,7 +15,7 @@ from commands.poll.values import CARD, ChangeKind, State
 from commands.poll.voting.eligibility import roll_now
 from storage import outbox
 from storage.groups import groups
-from storage.polls import charters, polls
+from storage.polls import charters, parts, polls
 from storage.polls.polls import Poll
 from storage.session import Session
 
@@ -44,6 +44,7 @@ def start(call: Call[Session], command: Start) -> Reply:
 def _refuse_to_open(call: Call[Session], poll: Poll, kind: ChangeKind) -> Reply:
     """Cancels a planned poll that cannot open. Its card says why."""
     polls.change(call.tx, poll.id, state=State.WITHDRAWN.value, ended_at=call.at)
+    parts.end(call.tx, poll.id, State.WITHDRAWN.value, call.at)
     add_entry(call, poll, "poll.dropped", None, {"cause": kind.value}, change=kind)
     for home in groups.homes(call.tx, poll.group_id):
         outbox.post_card(call.tx, CARD, poll.key, home, call.at)

@@ -51,7 +51,7 @@ def _in_a_word(tx: Session, part: Poll) -> Words:
     """What came of a part that is closed."""
     if part.method != Method.SCORE:
         return outcome(part, result_json.read(part.result)).word
-    given = (grade(vote.choice, vote.ballots) for vote in ballots.counts(tx, part.id, part.version))
+    given = (grade(vote.choice, vote.ballots) for vote in ballots.counts(tx, part.id))
     return verbatim(str(sum(given, Grade())))
 
 
@@ -60,7 +60,7 @@ def _grades(call: Call[Session], whole: Poll) -> tuple[Block, ...]:
     by_group: dict[str, dict[str, Grade]] = {}
     by_region: dict[str, dict[str, Grade]] = {}
     for part in every:
-        for vote in ballots.counts(call.tx, part.id, part.version):
+        for vote in ballots.counts(call.tx, part.id):
             given, group = grade(vote.choice, vote.ballots), by_group.setdefault(vote.stakeholder, {})
             overall[part.part] = overall.get(part.part, Grade()) + given
             group[part.part] = group.get(part.part, Grade()) + given

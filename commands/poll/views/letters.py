@@ -4,15 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 
-from bot import blocks
 from bot.blocks import Block, Button, Buttons, Heading, Paragraph
 from bot.commands import Need
+from bot.refusals import Refusal, Why
 from bot.text import Bold, Plural, Text, Words, verbatim
 from bot.text.phrases import lines, said, who
 from commands.poll.views import words
 from commands.poll.views.words import button
 from storage.polls.polls import Poll
-from storage.polls.signatures import EditedLetter, Removal, Signatory, Signed
+from storage.polls.signatures import Removal, Signatory, Signed
 
 
 def how_many(signed: Signed) -> Words:
@@ -42,7 +42,15 @@ def removed(removals: Iterable[Removal]) -> Iterable[Block]:
 
 
 def sign_button(poll: Poll) -> Button:
-    return button(poll, Text("Sign"), "poll sign")
+    return button(poll, Text("Sign"), "poll sign", read=poll.digest)
+
+
+def has_changed(poll: Poll) -> Refusal:
+    """To somebody who would sign an earlier text."""
+    text = Text("The letter has just changed. Please read it again: {question}", question=Bold(poll.question))
+    return Refusal(
+        text, Why.CONFLICT, buttons=(button(poll, Text("Read letter"), "poll show"), sign_button(poll))
+    )
 
 
 def signed(poll: Poll, organisation: str) -> tuple[Block, ...]:
@@ -55,18 +63,14 @@ def signed(poll: Poll, organisation: str) -> tuple[Block, ...]:
     return Paragraph(words.sentences(text, again)), Buttons((back,))
 
 
-def to_sign_again(letter: EditedLetter) -> Need:
-    """Who does not answer is no longer listed."""
-    word = Bold(Text("The letter changed:"))
-    text = Text("{word} {question}", word=word, question=letter.question)
+def to_sign_again(poll: Poll, organisation: str, changed: Sequence[Words], *, counts: bool) -> Need:
+    """Who does not answer is no longer listed, unless their signature `counts` for the new text."""
+    text = Text("{word} {question}", word=Bold(Text("The letter changed:")), question=poll.question)
     ask = Text("Do you still sign it? Until then you are not listed.")
-    whom = (
-        {"whom": "organisation", "organisation": letter.organisation}
-        if letter.organisation
-        else {"whom": "myself"}
-    )
-    given = {"poll": letter.poll_key}
-    yes = blocks.button(Text("Sign again"), "poll sign", letter.group_id, **given, **whom)
-    read = blocks.button(Text("Read letter"), "poll show", letter.group_id, **given)
-    no = blocks.button(Text("Do not sign"), "poll sign", letter.group_id, **given, whom="nobody")
-    return Need(lines(text, ask), (yes, read, no), names=True, key=f"sign {letter.poll_key}")
+    if counts:
+        ask = Text("Your signature counts.")
+    whom = "organisation" if organisation else "myself"
+    yes = button(poll, Text("Sign again"), "poll sign", whom=whom, read=poll.digest)
+    read = button(poll, Text("Read letter"), "poll show")
+    no = button(poll, Text("Do not sign"), "poll sign", whom="nobody")
+    return Need(lines(text, *changed, ask), (yes, read, no), names=not counts, key=f"sign {poll.key}")

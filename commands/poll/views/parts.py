@@ -36,18 +36,16 @@ def how_many(poll: PollBase) -> Words:
 def buttons(poll: PollBase) -> tuple[Button, ...]:
     """One press for all parts, and a window for some."""
     if poll.method == Method.SCORE:
-        return (button(poll, Text("Give points"), "poll vote"),)
+        return (words.vote_button(poll, Text("Give points")),)
     answers = choices(read_rules(poll.rules))
     to_all = tuple(
-        button(poll, _TO_ALL[answer], "poll vote", choice=answer, version=str(poll.version))
-        for answer in answers[:1]
-        if answer in _TO_ALL
+        words.vote_button(poll, _TO_ALL[answer], choice=answer) for answer in answers[:1] if answer in _TO_ALL
     )
     return *to_all, object_button(poll) if OBJECT in answers else choose(poll)
 
 
 def choose(poll: PollBase) -> Button:
-    return button(poll, Text("Choose"), "poll vote")
+    return words.vote_button(poll, Text("Choose"))
 
 
 def object_button(poll: PollBase) -> Button:

@@ -77,8 +77,8 @@ def _typed(poll: Poll, typed: str) -> tuple[str, str]:
 
 
 def own_choice(tx: Session, poll: Poll) -> str:
-    """What the caller has voted, also on an earlier version of the question; empty where they have not."""
-    if poll.place is None:
+    """What the caller has voted; empty where they have not, or it was on another text."""
+    if poll.place is None or poll.unconfirmed:
         return ""
     if poll.place.voted_secretly:
         return secret_ballots.own_choice(tx, poll.id, poll.place.seat_id)

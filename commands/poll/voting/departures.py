@@ -27,7 +27,7 @@ def member_gone(call: Call[Session], event: MemberGone) -> None:
         seat_id = rolls.seat_on_roll(tx, poll.id, number)
         if place is None or seat_id is None:
             continue
-        is_awaited = participation.is_missing(tx, poll.id, poll.version, number)
+        is_awaited = participation.is_missing(tx, poll.id, number)
         roll = without_member(roll_of(poll), place.stakeholder, available=place.available)
         counts = not is_awaited or not _enough_left(tx, poll, sum(size.seats for size in roll))
         if not counts:

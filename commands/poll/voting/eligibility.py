@@ -57,7 +57,7 @@ def members_changed(call: Call[Session], event: MembersChanged) -> Words | None:
     if call.group.stage is Stage.FORMING or event.by_role:
         _admit(call, event)
     returned = return_places(call, call.group.id)
-    own = sum(each.person_id == call.person.id and "." not in each.poll_key for each in returned)
+    own = sum(each.person_id == call.person.id for each in returned)
     if not own:
         return None
     return Plural(
@@ -78,7 +78,7 @@ def return_own_place(call: Call[Session], poll: Poll) -> Poll:
     once. Returns the poll with that place."""
     whole = poll.key.partition(".")[0]
     for each in alternates.replaced_members(call.tx, poll.group_id, call.at):
-        if (each.poll_key.partition(".")[0], each.person_id) == (whole, call.person.id):
+        if (each.poll_key, each.person_id) == (whole, call.person.id):
             _give_back(call, each)
     return polls.find_anywhere(call.tx, poll.key, call.person.id) or poll
 
@@ -94,6 +94,9 @@ def _give_back(call: Call[Session], replaced: ReplacedMember) -> None:
     if poll.place.voted_secretly:
         secret_ballots.remove(tx, poll.id, replaced.substitute_id)
     alternates.move_vote(tx, poll.id, replaced.substitute_id, replaced.seat_id, substitute)
+    if poll.parts:
+        parts.move_votes(tx, poll.id, replaced.substitute_id, replaced.seat_id, substitute)
+        parts.remove_seat(tx, poll.id, replaced.substitute_id)
     objections.move_to_member(tx, poll.id, substitute, member)
     rolls.remove(tx, poll.id, replaced.substitute_id)
     alternates.put_back(tx, poll.id, replaced.seat_id)
@@ -116,9 +119,10 @@ def seat_given(call: Call[Session], event: SeatGiven) -> None:
             ballots.remove(tx, poll.id, new.seat_id)  # Somebody may have entered one for them.
             alternates.move_vote(tx, poll.id, old.seat_id, new.seat_id, 0)
         if poll.parts:
-            parts.move_votes(tx, poll.id, old.seat_id, new.seat_id)
-            for part in polls.parts(tx, poll.id):
-                objections.move_to_member(tx, part.id, event.old, event.new)
+            parts.move_aside(tx, poll.id, old.seat_id, new.seat_id, new.number)
+            parts.void_aside(tx, poll.id, new.seat_id)
+            parts.move_votes(tx, poll.id, old.seat_id, new.seat_id, 0)
+            parts.remove_seat(tx, poll.id, old.seat_id)
         objections.move_to_member(tx, poll.id, event.old, event.new)
         rolls.remove(tx, poll.id, old.seat_id)
         roll = without_member(roll_of(poll), place.stakeholder, available=place.available)
@@ -168,7 +172,7 @@ def _admit(call: Call[Session], event: MembersChanged) -> None:
             now[stakeholder] = RollSize(
                 stakeholder, size.seats + 1, size.available + available, size.invited + is_invited
             )
-        rules = with_turnout(tx, poll, poll.opens_at, poll.closes_at, asked_at(tx, poll)).to_json()
+        rules = with_turnout(tx, poll, poll.opens_at, poll.closes_at, asked_at(poll)).to_json()
         polls.change(tx, poll.id, roll=roll_as_json(tuple(now.values())), rules=json.dumps(rules))
         participants: list[Canonical] = [
             {"participant": place.number, "stakeholder": place.stakeholder} for place in admitted

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 
 from bot.boundary import Reply
 from bot.feature import Call
@@ -21,7 +21,7 @@ from commands.poll.values import CARD
 from commands.poll.views import parts as views
 from commands.poll.views.words import button
 from storage import outbox, record
-from storage.polls import ballots, parts, polls
+from storage.polls import ballots, parts, polls, readings
 from storage.polls.parts import OwnVote
 from storage.polls.polls import Place, Poll
 from storage.session import Session
@@ -30,12 +30,14 @@ BY_PART = "parts"
 """The choice on the whole of somebody who voted on its parts one by one."""
 
 
-def vote(call: Call[Session], whole: Poll, place: Place, typed: str, reason: str) -> Reply:
+def vote(
+    call: Call[Session], whole: Poll, place: Place, typed: str, reason: str, languages: Sequence[str]
+) -> Reply:
     """A vote on all parts holds where the person said nothing else, in whatever order. The `place` says who enters it
-    for them, if somebody does."""
-    own, rules = parts.own_votes(call.tx, whole.id, place.seat_id), read_rules(whole.rules)
+    for them, if somebody does. `languages`: those that they read."""
+    own, rules = parts.own_votes(call.tx, whole.id, place.seat_id, place.number), read_rules(whole.rules)
     if (choice := _meant(rules, to_all(typed))) is not None:
-        return _vote_on_all(call, whole, place, own, choice, reason)
+        return _vote_on_all(call, whole, place, own, choice, reason, languages)
     try:
         said = read_by_number(typed, [part.part for part in own], lambda answer: _read(rules, answer))
     except UnknownPart as unknown:
@@ -51,7 +53,7 @@ def vote(call: Call[Session], whole: Poll, place: Place, typed: str, reason: str
         _step_aside(call, whole, apart)
         own = [part for part in own if part.part not in apart]
         said = {number: answer for number, answer in said.items() if answer != INTEREST}
-    return _vote_by_part(call, whole, place, own, said, apart)
+    return _vote_by_part(call, whole, place, own, said, apart, languages)
 
 
 def _read(rules: Rules, typed: str) -> str:
@@ -84,17 +86,23 @@ def _needs_a_reason(whole: Poll) -> Refusal:
 
 
 def _vote_on_all(
-    call: Call[Session], whole: Poll, place: Place, own: list[OwnVote], choice: str, reason: str
+    call: Call[Session],
+    whole: Poll,
+    place: Place,
+    own: list[OwnVote],
+    choice: str,
+    reason: str,
+    languages: Sequence[str],
 ) -> Reply:
     if choice == OBJECT:
         raise _needs_a_reason(whole)
     tx, salt = call.tx, call.key()
-    given = [part for part in own if part.choice is None or part.with_all]
-    parts.cast(tx, place, ((part, salt, choice) for part in given))
-    why = (call.key() if reason else "", reason)
-    ballots.cast(tx, whole.id, place.seat_id, whole.version, (salt, choice), why, place.entered_by)
+    given = [part for part in own if not part.objects and (part.choice is None or part.with_all)]
+    _cast(call, place, languages, ((part, salt, choice) for part in given))
+    why, digest = (call.key() if reason else "", reason), whole.digests.of_voter(languages)
+    ballots.cast(tx, whole.id, place.seat_id, digest, (salt, choice), why, place.entered_by)
     facts: dict[str, Canonical] = {
-        "version": whole.version,
+        "digest": whole.digest,
         "choice": chain.commitment(salt, "choice", choice),
         "parts": [part.part for part in given],
     }
@@ -115,24 +123,34 @@ def _vote_by_part(
     own: list[OwnVote],
     said: Mapping[str, str],
     apart: Sequence[str],
+    languages: Sequence[str],
 ) -> Reply:
-    tx = call.tx
     votes = [(part, call.key(), said[part.part]) for part in own if part.part in said]
-    parts.cast(tx, place, votes)
+    _cast(call, place, languages, votes)
     each: list[Canonical] = [
         {"part": part.part, "choice": chain.commitment(salt, "choice", choice)}
         for part, salt, choice in votes
     ]
     if each:
-        _note(call, whole, place, {"version": whole.version, "parts": each})
-    waiting = [part.part for part in own if part.choice is None and part.part not in said]
-    if not whole.voted and (not waiting or read_rules(whole.rules).assents):
-        _mark(call, whole, place)
+        _note(call, whole, place, {"digest": whole.digest, "parts": each})
+        _update_whole(call, whole, place, languages)
+    waiting = [part.part for part in own if part.waits(assents=False) and part.part not in said]
     return Reply(
         views.voted_by_part(whole, said, waiting, [part.part for part in own], apart),
         brief=views.brief(whole),
         otherwise=views.take_back(whole),
     )
+
+
+def _cast(
+    call: Call[Session], place: Place, languages: Sequence[str], votes: Iterable[tuple[OwnVote, str, str]]
+) -> None:
+    """Each part with the salt and the choice."""
+    each = (
+        (part.poll_id, readings.read(part.readings).of_voter(languages), salt, choice)
+        for part, salt, choice in votes
+    )
+    ballots.cast_many(call.tx, place.seat_id, place.entered_by, each)
 
 
 def _note(call: Call[Session], whole: Poll, place: Place, facts: Mapping[str, Canonical]) -> None:
@@ -143,28 +161,22 @@ def _note(call: Call[Session], whole: Poll, place: Place, facts: Mapping[str, Ca
     outbox.refresh_cards(call.tx, CARD, whole.key)
 
 
-def _mark(call: Call[Session], whole: Poll, place: Place) -> None:
-    """They have voted: nobody asks them any more."""
-    vote = call.key(), BY_PART
-    ballots.cast(call.tx, whole.id, place.seat_id, whole.version, vote, ("", ""), place.entered_by)
+def after_vote_on_part(call: Call[Session], part: Poll, place: Place, languages: Sequence[str] = ()) -> None:
+    """A vote on one part was given by somebody who reads these `languages`. Without them, it is gone."""
+    _update_whole(call, polls.whole_of(call.tx, part), place, languages)
 
 
-# A vote on one part
-
-
-def voted_on_part(call: Call[Session], part: Poll, place: Place) -> None:
-    """Whether somebody has voted on the whole: once no part waits for them, or where no reply counts as agreement."""
-    whole = polls.whole_of(call.tx, part)
-    before = polls.place_of(call.tx, whole.id, place.number)
-    if before is None or (before.choice is not None and before.ballot_version == whole.version):
+def _update_whole(call: Call[Session], whole: Poll, place: Place, languages: Sequence[str]) -> None:
+    """Who has a ballot on any part has one on the whole. It says whether other parts wait for them."""
+    tx, before = call.tx, polls.place_of(call.tx, whole.id, place.number)
+    assert before is not None, "who can vote on a part is on the roll of its whole"
+    own = parts.own_votes(tx, whole.id, place.seat_id, place.number)
+    if not any(part.has_ballot for part in own):
+        ballots.remove(tx, whole.id, place.seat_id)
         return
-    own = parts.own_votes(call.tx, whole.id, place.seat_id)
-    if read_rules(whole.rules).assents or all(each.choice is not None for each in own):
-        _mark(call, whole, before)
-
-
-def took_back_part(call: Call[Session], part: Poll, place: Place) -> None:
-    whole = polls.whole_of(call.tx, part)
-    before = polls.place_of(call.tx, whole.id, place.number)
-    if before is not None and before.choice == BY_PART:
-        ballots.remove(call.tx, whole.id, place.seat_id)
+    if languages and not whole.digests.counts(before.digest):
+        vote, digest = (call.key(), BY_PART), whole.digests.of_voter(languages)
+        ballots.cast(tx, whole.id, place.seat_id, digest, vote, ("", ""), place.entered_by)
+    unfinished = any(part.waits(assents=read_rules(whole.rules).assents) for part in own)
+    is_outdated = any(part.waits(assents=True) for part in own)
+    parts.mark(tx, whole.id, place.seat_id, unfinished, before.changed_seq if is_outdated else 0)

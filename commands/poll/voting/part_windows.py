@@ -35,7 +35,8 @@ def choosing(call: Call[Session], whole: Poll, form: Form) -> Form:
     """Filled in with their votes."""
     assert whole.place is not None, "it was checked"
     every, rules = polls.parts(call.tx, whole.id), read_rules(whole.rules)
-    own = {each.part: each.choice or "" for each in parts.own_votes(call.tx, whole.id, whole.place.seat_id)}
+    votes = parts.own_votes(call.tx, whole.id, whole.place.seat_id, whole.place.number)
+    own = {each.part: each.choice or "" for each in votes}
     answers = [(answer, words.label((), answer)) for answer in choices(rules) if answer != OBJECT]
     if rules.method is Method.SCORE:
         own = {

@@ -10,14 +10,16 @@ from bot.text import Text, When
 from commands.poll.commands import Recuse
 from commands.poll.details import roll_as_json, roll_of
 from commands.poll.managing import add_entry, must_be_open
+from commands.poll.rules.methods import OBJECT
 from commands.poll.rules.terms import with_substitute, without_member
 from commands.poll.values import State
 from commands.poll.views import conflicts
 from commands.poll.views.words import button
+from commands.poll.voting import part_votes
 from commands.poll.voting.eligibility import return_own_place
 from commands.poll.voting.vote import STEPPED_ASIDE, remove_vote, report_objection
 from storage import news
-from storage.polls import alternates, polls, rolls
+from storage.polls import alternates, parts, polls, rolls
 from storage.polls.alternates import OffReason
 from storage.session import Session
 
@@ -38,11 +40,15 @@ def recuse(call: Call[Session], command: Recuse) -> Reply:
     if place is None:
         declare = button(poll, Text("Declare interest"), "member declare")
         raise not_allowed(Text("You have no vote in this poll, so you cannot give it up."), declare)
-    stand_in = alternates.for_seat(tx, poll, place.seat_id, call.at)
+    stand_in = alternates.for_seat(tx, poll, place.seat_id, call.at) if poll.part_of is None else None
     before = rolls.of_seat(tx, poll.id, place.seat_id)
     assert before is not None, "a seat on the roll"
     change = with_substitute if stand_in else without_member
     roll = change(roll_of(poll), before.stakeholder, available=before.available)
+    for part in polls.parts(tx, poll.id, call.person.id):
+        if part.place is not None and part.place.choice == OBJECT:
+            remove_vote(call, part, part.place, "ballot.voided")
+            report_objection(call, part, part.place, "", "")
     remove_vote(call, poll, place, "ballot.voided")
     size = next(each for each in roll if each.stakeholder == before.stakeholder)
     now: dict[str, Canonical] = {
@@ -54,7 +60,11 @@ def recuse(call: Call[Session], command: Recuse) -> Reply:
     if stand_in is not None:
         facts["alternate"] = stand_in.number
     seq = add_entry(call, poll, "poll.recused", place.number, facts, reason=command.reason)
-    alternates.take_off(tx, poll.id, place.seat_id, OffReason.RECUSED, seq)
+    if poll.part_of is None:
+        alternates.take_off(tx, poll.id, place.seat_id, OffReason.RECUSED, seq)
+    else:
+        parts.step_aside(tx, poll.id, poll.part_of, place.seat_id, seq)
+        part_votes.after_vote_on_part(call, poll, place)
     polls.change(tx, poll.id, roll=roll_as_json(roll))
     objection = report_objection(call, poll, place, "", "")
     if stand_in is not None:

@@ -42,7 +42,7 @@ def may_nudge(call: Call[Session], poll: Poll) -> None:
     must_manage(call, poll)
     if poll.reminded_at is not None and _was_just_reminded(poll, call.at):
         raise Refusal(answers.reminded_before(poll.reminded_at, poll.reminded_at + PAUSE))
-    if participation.is_complete(tx, poll.id, poll.version) if poll.missing is None else not poll.missing:
+    if participation.is_complete(tx, poll.id) if poll.missing is None else not poll.missing:
         raise Refusal(Text("Everybody has voted."))
 
 
@@ -84,7 +84,7 @@ def tell(call: Call[Session], command: Tell) -> Reply:
     closes."""
     poll, tx = command.poll, call.tx
     if poll.state == State.OPEN:
-        missing = participation.missing(tx, poll.id, poll.version)
+        missing = participation.missing(tx, poll.id)
         news.note_all(tx, Notice(missing, poll.closes_at, day_before=True), call.at)
     return Reply(())
 
@@ -146,7 +146,7 @@ def _not_yet(context: MessageContext[Session], poll: Poll) -> list[AccountRef]:
         )  # Who is missing could be that person.
     ):
         return []
-    missing = participation.missing(tx, poll.id, poll.version)
+    missing = participation.missing(tx, poll.id)
     if len(missing) > NAMED:
         return []
     accounts = [account for person_id in missing for account in links.accounts(tx, person_id)]

@@ -18,7 +18,7 @@ from commands.poll.values import ChangeKind
 from commands.poll.views import result
 from commands.poll.views.words import ask_again
 from commands.poll.voting.vote import remove_vote
-from storage.polls import alternates, polls, rolls
+from storage.polls import alternates, parts, polls, rolls
 from storage.polls.polls import Poll
 from storage.session import Session
 
@@ -51,6 +51,7 @@ def _take_out(call: Call[Session], poll: Poll, participants: tuple[int, ...]) ->
             continue
         remove_vote(call, poll, place, "ballot.voided")
         rolls.remove(tx, poll.id, place.seat_id)
+        parts.remove_seat(tx, poll.id, place.seat_id)
         if place.stands_for and place.seat_id in away:  # The member for whom they voted can vote again.
             alternates.put_back(tx, poll.id, away[place.seat_id].seat_id)
         else:

@@ -12,7 +12,6 @@ from bot.people import NEW_FOR
 from commands.poll.asking.charter_limits import terms_of
 from commands.poll.rules.terms import Rules, read_rules
 from commands.poll.rules.turnout import Apart, after_workdays, needed
-from storage import record
 from storage.groups import marks, people
 from storage.polls import charters, participation, rolls
 from storage.polls.objections import PollObjections
@@ -42,12 +41,9 @@ def with_turnout(
     )
 
 
-def asked_at(tx: Session, poll: Poll) -> datetime:
+def asked_at(poll: Poll) -> datetime:
     """Since when people can answer the question as it is now."""
-    amended = (
-        record.latest_of_kind(tx, poll.group_id, poll.short, "poll.amended") if poll.version > 1 else None
-    )
-    return max(poll.opens_at, amended.at) if amended else poll.opens_at
+    return max(poll.opens_at, poll.edited_at or poll.opens_at)
 
 
 def with_time(tx: Session, poll: Poll, rules: Rules, asked_at: datetime, closes_at: datetime) -> Rules:

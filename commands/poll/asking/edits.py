@@ -1,0 +1,143 @@
+"""What becomes of votes and signatures when a text changes. Every such change passes here: an edit, a translation,
+and a part that is cancelled or comes back. `storage/polls/readings.py` explains the digests."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import NamedTuple
+
+from bot.feature import Call
+from bot.frozen import frozen
+from bot.record.chain import Canonical
+from commands.poll.asking import wholes
+from commands.poll.managing import add_entry
+from commands.poll.values import ChangeKind, Edit, State, Visibility
+from storage import news
+from storage.news import Notice
+from storage.polls import ballots, parts, polls, readings, secret_ballots, signatures
+from storage.polls.ballots import Affected
+from storage.polls.polls import Asked, Poll, is_letter
+from storage.polls.readings import EVERYBODY, digest_of
+from storage.session import Session
+
+
+class _Texts(NamedTuple):
+    """The digests of what one poll says by itself."""
+
+    first: str
+    translations: Mapping[str, str]
+
+
+def _texts(poll: Poll) -> _Texts:
+    first = digest_of(poll.key, poll.question, poll.options, Asked.of(poll))
+    return _Texts(first, {language: digest_of(said) for language, said in poll.translated.items()})
+
+
+def _by_language(card: str, *read: _Texts) -> dict[str, str]:
+    """The digest of these texts for the readers of each language. `card`: the language of the group."""
+    common = digest_of([(each.first, each.translations.get(card)) for each in read])
+    languages = sorted({language for each in read for language in each.translations} - {card})
+    own = {
+        language: digest_of(common, language, [each.translations.get(language) for each in read])
+        for language in languages
+    }
+    return {EVERYBODY: common, **own}
+
+
+def readings_of(tx: Session, poll: Poll, card: str, changed: str | None) -> dict[int, str]:
+    """What a poll lists with these texts, and so its parts, or its whole; by their ids. `card`: the language of the
+    group. `changed`: see `Readings.after`."""
+    whole = polls.whole_of(tx, poll) if poll.part_of is not None else poll
+    every = (
+        [poll if part.id == poll.id else part for part in polls.parts(tx, whole.id)] if whole.parts else []
+    )
+    heading, texts = _texts(whole), {part.id: _texts(part) for part in every}
+    shown = digest_of(heading, [texts[part.id] for part in every if part.state != State.WITHDRAWN])
+    listed = whole.digests.after(_by_language(card, heading), shown, changed)
+    if whole is not poll:  # Its buttons ask something else. Its heading does not.
+        listed = readings.Readings(whole.digests.current, whole.digests.older, listed.shown)
+    found = {whole.id: listed}
+    for part in every if whole is poll else (poll,):
+        own = texts[part.id]
+        found[part.id] = part.digests.after(
+            _by_language(card, heading, own), digest_of(heading, own), changed
+        )
+    return {poll_id: readings.write(each) for poll_id, each in found.items()}
+
+
+@frozen
+class Effect:
+    """What an edit would do. Nothing is written yet."""
+
+    readings: Mapping[int, str]
+    """By the id of each poll that it touches."""
+    affected: Sequence[Affected]
+
+    @property
+    def asked_again(self) -> int:
+        """How many votes or signatures stop counting."""
+        return sum(not each.counts for each in self.affected)
+
+
+def effect_of(call: Call[Session], edited: Poll, changed: str | None, *, tells_all: bool = False) -> Effect:
+    """`edited`: the poll with its new texts. `changed`: the language whose readers are asked again, or EVERYBODY; None
+    for nobody. `tells_all`: those whose votes stay are affected, too."""
+    if edited.state != State.OPEN:
+        return Effect({}, ())
+    tx = call.tx
+    listed = readings_of(tx, edited, call.group.language, changed)
+    if edited.visibility == Visibility.SECRET:
+        voters = ballots.persons_who_voted(tx, edited.id) if tells_all or changed is not None else ()
+        return Effect(listed, [Affected(person_id, changed is None) for person_id in voters])
+    affected = signatures.affected if is_letter(edited.method) else ballots.affected
+    return Effect(listed, affected(tx, edited.id, "" if tells_all else edited.readings, listed[edited.id]))
+
+
+def save(
+    call: Call[Session], poll: Poll, effect: Effect, kind: ChangeKind, edit: Edit, facts: Mapping[str, Canonical],
+    reason: str = "",
+) -> None:  # fmt: skip
+    """Puts an edit on the record, counts votes for the new texts from now on, and tells whose vote it affects."""
+    tx, whole_id = call.tx, poll.part_of or poll.id
+    for poll_id, listed in effect.readings.items():
+        polls.change(tx, poll_id, readings=listed)
+    after = effect.readings.get(poll.id, "")
+    digest = {"digest": next(iter(readings.read(after).shown))} if after else {}
+    seq = add_entry(call, poll, _ENTRIES[kind], call.seat.number, {**facts, **digest}, reason=reason)
+    if not effect.affected and (kind is ChangeKind.TRANSLATED or not is_answered(tx, poll)):
+        return
+    for poll_id in {poll.id, whole_id}:
+        polls.add_change(tx, poll_id, seq, kind.value, call.seat.number, edit.to_json())
+    before = "" if kind is ChangeKind.CORRECTED else poll.readings
+    if poll.visibility == Visibility.SECRET:
+        if effect.asked_again:
+            secret_ballots.empty(tx, poll.id)
+    elif is_letter(poll.method):
+        signatures.note_edit(tx, poll.id, before, after, seq)
+    else:
+        ballots.note_edit(tx, whole_id, poll.id, before, after, seq)
+    if poll.part_of is not None and effect.asked_again:
+        parts.wait_for(tx, whole_id, poll.id, assents=True)  # Only for who had voted on it.
+    if (
+        (poll.parts or poll.part_of)
+        and kind is not ChangeKind.CORRECTED
+        and any(each.counts for each in effect.affected)
+    ):
+        wholes.check_who_finished(call, polls.whole_of(tx, poll))
+    news.note_all(tx, Notice([each.person_id for each in effect.affected], poll.closes_at), call.at)
+
+
+_ENTRIES: Mapping[ChangeKind, str] = {
+    ChangeKind.AMENDED: "poll.amended",
+    ChangeKind.CORRECTED: "poll.corrected",
+    ChangeKind.TRANSLATED: "poll.translated",
+}
+
+
+def is_answered(tx: Session, poll: Poll) -> bool:
+    """Whether somebody has voted or signed, also for an earlier text."""
+    return (
+        signatures.any_given(tx, poll.id) is not None
+        if is_letter(poll.method)
+        else ballots.any_cast(tx, poll.id)
+    )

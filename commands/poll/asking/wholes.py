@@ -1,0 +1,77 @@
+"""One life for a whole and its parts. A large one has half a million votes: it is never read in one transaction, since
+all other commands would wait."""
+
+from __future__ import annotations
+
+import json
+from dataclasses import replace
+from itertools import groupby
+from typing import Final
+
+from bot.boundary import Reply
+from bot.feature import Call
+from commands.poll.commands import Check
+from commands.poll.details import roll_as_json, roll_of, rules_of
+from commands.poll.rules.terms import roll_total
+from commands.poll.values import State
+from commands.poll.voting.turnout import with_time
+from storage import outbox
+from storage.polls import parts, polls
+from storage.polls.polls import Poll
+from storage.session import Session
+
+VOTES_AT_ONCE: Final = 10_000
+"""So many votes on parts are read in one transaction."""
+
+
+def parts_at_once(whole: Poll) -> int:
+    """How many of its parts can be counted in one transaction."""
+    return max(1, VOTES_AT_ONCE // max(1, roll_total(roll_of(whole)).seats))
+
+
+def is_large(poll: Poll) -> bool:
+    return poll.parts > parts_at_once(poll)
+
+
+def follow(tx: Session, whole_id: int) -> None:
+    """The whole has another time, other rules or other voters, or somebody stepped aside from a part. Brings the parts
+    up to date."""
+    whole = polls.by_id(tx, whole_id)
+    if whole is None or whole.ended_at is not None:
+        return
+    living = {part.id: part for part in polls.parts(tx, whole_id) if part.ended_at is None}
+    parts.follow(tx, whole_id)
+    rules = rules_of(whole)
+    for part in living.values():
+        if part.edited_at is not None:  # People had less time to read it, so it may need more votes.
+            own = with_time(tx, part, rules_of(part), part.edited_at, whole.closes_at)
+            if own.turnout > rules.turnout:
+                stricter = replace(rules, turnout=own.turnout, few=own.few)
+                polls.change(tx, part.id, rules=json.dumps(stricter.to_json()))
+    for part_id, aside in groupby(sorted(parts.aside(tx, whole_id)), lambda each: each.poll_id):
+        sizes = {size.stakeholder: size for size in roll_of(whole)}
+        for each in aside:
+            size = sizes[each.stakeholder]
+            sizes[each.stakeholder] = replace(
+                size, seats=size.seats - each.seats, available=size.available - each.available
+            )
+        if part_id in living:
+            polls.change(tx, part_id, roll=roll_as_json(tuple(sizes.values())))
+
+
+def check_who_finished(call: Call[Session], whole: Poll, after_seat: int = 0) -> None:
+    """A part was cancelled, or votes on it count again. So some people may have voted on all parts now."""
+    tx, most = call.tx, VOTES_AT_ONCE // whole.parts
+    seats = parts.unfinished(tx, whole.id, after_seat, most)
+    if seats:
+        parts.finish(tx, whole.id, rules_of(whole).assents, seats[0], seats[-1])
+    if len(seats) == most:
+        polls.change(tx, whole.id, checked_seat=seats[-1])
+        outbox.add_timer(tx, Check.path, whole.key, call.at)
+
+
+def check_more(call: Call[Session], command: Check) -> Reply:
+    """A timer goes on with that."""
+    if command.poll.state == State.OPEN:
+        check_who_finished(call, command.poll, command.poll.checked_seat)
+    return Reply(())

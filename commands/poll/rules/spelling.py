@@ -1,0 +1,60 @@
+"""Whether an edit changes only the spelling. Such an edit keeps the votes, so its author's word is not enough.
+
+No program knows what words mean: "hire" and "fire" pass here. So voters are told of each correction, and have time to
+change their vote.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from typing import Final
+from unicodedata import east_asian_width, normalize
+
+from bot.moments.slips import distance
+
+_WORD: Final = re.compile(r"-?\d+(?:[.,:]\d+)*|[^\W\d]+|[^\w\s.,;:!?'\"‘’“”«»()\-–—¿¡，。？！、،؟]")
+"""A number, a word, or a sign such as % or €. Punctuation is none."""
+_SHORTEST: Final = 3
+"""Letters. In shorter words one letter is the meaning: "option A", "in" and "on"."""
+_LONG: Final = 7
+"""From so many letters on, two may be wrong."""
+_LONGEST: Final = 60
+"""Beyond that it is no word, and comparing it takes long."""
+
+
+def corrections(before: str, after: str) -> list[tuple[str, str]] | None:
+    """The words that were corrected, each as it was and as it is. None: more has changed than the spelling. Capitals,
+    blanks and punctuation are free. No word may come, go or move, and no number may change."""
+    old, new = _WORD.findall(normalize("NFC", before)), _WORD.findall(normalize("NFC", after))
+    if len(old) != len(new):
+        return None
+    pairs = [(was, now) for was, now in zip(old, new, strict=True) if was.casefold() != now.casefold()]
+    return pairs if all(_is_slip(was.casefold(), now.casefold()) for was, now in pairs) else None
+
+
+def _is_slip(was: str, now: str) -> bool:
+    shorter, longer = sorted((was, now), key=len)
+    if not (was.isalpha() and now.isalpha()) or not _SHORTEST <= len(longer) <= _LONGEST:
+        return False
+    if east_asian_width(was[0]) == "W":  # Each character is a word: one more can mean "not".
+        return len(was) == len(now) and distance(was, now, wrong=1) <= 1
+    if longer.endswith(shorter):  # legal, illegal
+        return False
+    # Two letters at the beginning turn many words round: increase, decrease.
+    most = 2 if len(shorter) >= _LONG and was[:2] == now[:2] else 1
+    return distance(was, now, wrong=1) <= most
+
+
+def corrected_answers(before: Sequence[str], after: Sequence[str]) -> list[tuple[str, str]] | None:
+    """The same for the answers of a poll. Votes name them by their place, so none may become another one."""
+    if len(before) != len(after):
+        return None
+    found = []
+    for place, (was, now) in enumerate(zip(before, after, strict=True)):
+        pairs = corrections(was, now)
+        others = (other for at, other in enumerate(before) if at != place)
+        if pairs is None or (was != now and any(corrections(other, now) is not None for other in others)):
+            return None
+        found += pairs
+    return found
