@@ -89,7 +89,13 @@ def _signatories(call: Call[Session], details: Details) -> Iterable[Block]:
             Paragraph(
                 Text(
                     "{sign}",
-                    sign=form(Text("Sign this letter"), call.group.address, "poll sign", poll=poll.short),
+                    sign=form(
+                        Text("Sign this letter"),
+                        call.group.address,
+                        "poll sign",
+                        poll=poll.short,
+                        read=poll.digest,
+                    ),
                 )
             ),
         )
