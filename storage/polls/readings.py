@@ -1,8 +1,8 @@
 """What a vote was given for. Each vote keeps a digest of the texts that its voter had before them, and counts while its
 poll lists that digest.
 
-Everybody reads the first text, and the card in the group's language. Who has a translation into their own language reads
-that, too. So a poll lists one digest for each language. A part is read with the heading of its whole.
+Everybody reads the first text, and the card in the group's language. Who has a translation into their own language
+reads that, too. So a poll lists one digest for each language. A part is read with the heading of its whole.
 
 A button cannot know who will press it. So it carries one digest of all that the poll shows, in all languages.
 """

@@ -26,7 +26,7 @@ def confirmed_signatures() -> None:
 
 def votes_for_what_was_read() -> None:
     """The texts of earlier versions are not known here. So the number of a version stands for its digest."""
-    zero, digest = sa.text("0"), "'version-' || version || '.'"
+    zero = sa.text("0")
     with op.batch_alter_table("poll") as table:
         table.add_column(sa.Column("checked_seat", sa.Integer(), server_default=zero, nullable=False))
         table.add_column(sa.Column("readings", sa.String(), server_default="", nullable=False))
@@ -34,9 +34,10 @@ def votes_for_what_was_read() -> None:
         table.add_column(sa.Column("corrected_at", UtcDateTime(), nullable=True))
     with op.batch_alter_table("poll_change") as table:
         table.add_column(sa.Column("edit", sa.String(), server_default="", nullable=False))
-    op.execute(f"""
-        UPDATE poll SET readings =
-            '{{"current": {{"": "' || {digest} || '"}}, "older": {{}}, "shown": {{"' || {digest} || '": []}}}}'
+    op.execute("""
+        UPDATE poll SET readings = replace(
+            '{"current": {"": "DIGEST"}, "older": {}, "shown": {"DIGEST": []}}', 'DIGEST', 'version-' || version || '.'
+        )
         WHERE state != 'scheduled'
     """)
     op.execute("""
@@ -49,9 +50,12 @@ def votes_for_what_was_read() -> None:
         with op.batch_alter_table(name) as table:
             table.add_column(sa.Column("digest", sa.String(), server_default="", nullable=False))
             table.add_column(sa.Column("changed_seq", sa.Integer(), server_default=zero, nullable=False))
-        is_outdated = "version != (SELECT version FROM poll WHERE id = poll_id)"
+        now = sa.literal_column("(SELECT version FROM poll WHERE id = poll_id)")
         op.execute(
-            f"UPDATE {name} SET digest = {digest}, changed_seq = CASE WHEN {is_outdated} THEN 1 ELSE 0 END"
+            sa.update(sa.table(name, sa.column("digest"), sa.column("changed_seq"))).values(
+                digest=sa.literal_column("'version-' || version || '.'"),
+                changed_seq=sa.case((sa.column("version") != now, 1), else_=0),
+            )
         )
         with op.batch_alter_table(name, table_kwargs={"sqlite_with_rowid": name != "ballot"}) as table:
             table.alter_column("digest", server_default=None)
