@@ -175,10 +175,10 @@ async def test_an_old_button_shows_the_new_question(world: World) -> None:
     ]
     assert (await ben.presses("Yes")).ok
     await ben.says("/poll P-1")
-    await ana.says('/poll P-1 edit "Send the third draft?"')
     await ben.presses("Add reason")
     window = world.answer
     assert isinstance(window, Form)
+    await ana.says('/poll P-1 edit "Send the third draft?"')
     again = await ben.fills(window, reason="It is better.")
     assert again.why is Why.CONFLICT
     assert "The question changed after you voted. Please vote again." in again.text

@@ -17,7 +17,7 @@ from storage.news import Notice
 from storage.polls import ballots, parts, polls, readings, secret_ballots, signatures
 from storage.polls.ballots import Affected
 from storage.polls.polls import Asked, Poll, is_letter
-from storage.polls.readings import EVERYBODY, digest_of
+from storage.polls.readings import digest_of
 from storage.session import Session
 
 
@@ -41,7 +41,7 @@ def _by_language(card: str, *read: _Texts) -> dict[str, str]:
         language: digest_of(common, language, [each.translations.get(language) for each in read])
         for language in languages
     }
-    return {EVERYBODY: common, **own}
+    return {readings.EVERYBODY: common, **own}
 
 
 def readings_of(tx: Session, poll: Poll, card: str, changed: str | None) -> dict[int, str]:

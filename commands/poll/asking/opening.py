@@ -44,9 +44,8 @@ from storage.db import numbers
 from storage.db.normalize import folded
 from storage.groups import groups, people
 from storage.news import Notice
-from storage.polls import alternates, charters, looks, parts, polls, repeats, rolls, secret_ballots
+from storage.polls import alternates, charters, looks, parts, polls, readings, repeats, rolls, secret_ballots
 from storage.polls.polls import Asked, Poll
-from storage.polls.readings import EVERYBODY
 from storage.session import Session
 
 MORE_DAYS = Text("More time to vote")
@@ -232,7 +231,7 @@ def open_now(call: Call[Session], poll: Poll, roll: tuple[RollSize, ...], by: in
     if poll.parts:
         parts.follow(tx, poll.id)
     for poll_id, listed in edits.readings_of(
-        tx, poll, people.group_of(tx, group_id).language, EVERYBODY
+        tx, poll, people.group_of(tx, group_id).language, readings.EVERYBODY
     ).items():
         polls.change(tx, poll_id, readings=listed)
     now = polls.by_key(tx, group_id, poll.key)
