@@ -17,10 +17,9 @@ from bot.platforms import SettingsError
 from bot.settings import Settings
 from bot.text.short import cut
 
-SCOPES = ("app_mentions:read", "chat:write", "commands", "users:read")
+SCOPES = ("app_mentions:read", "chat:write", "commands", "groups:read", "users:read")
 OPTIONAL = {
     "channels:read": "nobody tells when we are invited to a channel, so what waits there comes a little later",
-    "groups:read": "nobody tells who leaves a private channel, so nothing of its group is told elsewhere",
     "usergroups:read": "user groups cannot vote",
     "usergroups:write": "no user group moves with the turns of a rotation",
     "pins:write": "the group's page is not pinned to its channel",
@@ -43,7 +42,7 @@ class Mode(StrEnum):
 
 
 def manifest(specs: Mapping[str, Spec], settings: Settings, mode: Mode | None) -> str:
-    """As JSON, to be pasted whole. Raises Trouble."""
+    """As JSON, to be pasted whole. Raises SettingsError."""
     if mode is None:
         http = settings.slack_app_token is None and settings.slack_signing_secret is not None
         mode = Mode.HTTP if http else Mode.SOCKET

@@ -8,6 +8,7 @@ from dataclasses import replace
 from bot.boundary import Reply
 from bot.feature import Call, MemberLeft, PollEnded
 from bot.people import Stage
+from bot.place_events import MemberGone
 from bot.refusals import Refusal
 from bot.text import Code, Text, listing
 from bot.text.writer import PlainMarkup, write
@@ -85,6 +86,7 @@ def _leave_group(call: Call[Session], part: Part, seat: MemberSeat | None) -> No
     at = there.at
     about = {"participant": by}
     if seat is not None:
+        there.emit(MemberGone(by))
         seats.end(tx, seat.id, at)
         record.append(tx, group.id, LEFT, at, by=by, subject=f"#{by}", facts=about)
         there.emit(MemberLeft(by))
