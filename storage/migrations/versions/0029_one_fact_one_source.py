@@ -100,7 +100,7 @@ def votes_for_what_was_read() -> None:
         with op.batch_alter_table(name) as table:
             table.add_column(sa.Column("digest", sa.String(), server_default="", nullable=False))
             table.add_column(sa.Column("changed_seq", sa.Integer(), server_default=zero, nullable=False))
-        now = sa.literal_column("(SELECT version FROM poll WHERE id = poll_id)")
+        now = sa.literal_column("(SELECT version FROM poll WHERE id = poll_id)", sa.Integer)
         op.execute(
             sa.update(sa.table(name, sa.column("digest"), sa.column("changed_seq"))).values(
                 digest=sa.literal_column("'version-' || version || '.'"),
