@@ -19,7 +19,7 @@ from bot.refusals import Refusal
 
 
 class Asks(Protocol):
-    async def __call__(self, account: AccountRef) -> bool:
+    async def look_for(self, account: AccountRef) -> bool:
         """Asks the platform about somebody of whom a request says nothing. Returns whether there was a question."""
         ...
 
@@ -59,8 +59,8 @@ class Presence(Generic[T]):
         return reply
 
     async def _ask(self, account: AccountRef, request: Request) -> bool:
-        ask = self.lookouts.get(account.platform)
-        return ask is not None and request.known.sighting is None and await ask(account)
+        lookout = self.lookouts.get(account.platform)
+        return lookout is not None and request.known.sighting is None and await lookout.look_for(account)
 
     async def _keep(self, account: AccountRef, ready: PreparedCommand[T], *, acts: bool) -> None:
         """In a transaction of its own. Only who `acts` becomes a member by a role."""

@@ -13,6 +13,7 @@ from bot.boundary import Field, Form, Input, Reply
 from bot.daily import MAILED, in_a_week
 from bot.feature import Call
 from bot.moments.zones import rules_of
+from bot.readers import own_zone
 from bot.ready import press_button
 from bot.refusals import Fault, Refusal, not_allowed
 from bot.text import Bold, Text
@@ -112,7 +113,11 @@ def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
     )  # fmt: skip
     named = " | ".join(known.get("stakeholders", ()))
     stakeholders = (Field("stakeholders", Text("Stakeholder groups"), value=named),) if named else ()
-    zone = () if call.person.zone else (replace(fields["zone"], required=True, hint=None),)
+    zone = (
+        ()
+        if own_zone(call.person, call.request.known)
+        else (replace(fields["zone"], required=True, hint=None),)
+    )
     asked = (
         name,
         replace(rules, value=rules.value or Rules.MAJORITY.value),

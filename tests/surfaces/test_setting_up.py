@@ -11,6 +11,7 @@ CHANNEL = "#wsis-follow-up"
 
 async def test_two_windows_lead_to_a_group_whose_stakeholder_groups_have_a_say(world: World) -> None:
     (ana,) = world.people("Ana")
+    world.stage.callers.zone = "UTC"  # As Slack tells it. Elsewhere the window asks for a city.
     first = await ana.opens("/manage", CHANNEL)
     as_in_book("setup-window", first)
     assert first.fields[0].value == "Wsis follow up"
