@@ -106,13 +106,16 @@ def has_changed(poll: Poll) -> Reply:
     return _said(Text("The question has changed"), said, Text("Read and vote"), poll, "poll show")
 
 
-def too_late(poll: Poll, outcome: Words) -> Reply:
+def too_late(poll: Poll, outcome: Words | None) -> Reply:
+    """`outcome`: None while it is still being counted."""
     if poll.state == "withdrawn":
         return _said(
             Text("Too late"), Text("This poll was cancelled."), Text("Open the question"), poll, "poll show"
         )
     closed = Text("The poll closed {closed}.", closed=At(poll.closes_at))
-    return _said(Text("Too late"), lines(closed, outcome), Text("See result"), poll, "poll show")
+    return _said(
+        Text("Too late"), lines(closed, outcome) if outcome else closed, Text("See result"), poll, "poll show"
+    )
 
 
 def which(asked: Sequence[Poll]) -> Reply:

@@ -26,7 +26,7 @@ from commands.poll.values import Reasons, Visibility
 from commands.poll.views.rule import threshold_words
 from storage.polls import charters
 from storage.polls.charters import StoredCharter
-from storage.polls.polls import Poll
+from storage.polls.polls import Poll, PollBase
 from storage.session import Session
 
 _METHODS = frozenset(method.value for method in Method)
@@ -97,7 +97,7 @@ def source(charter: Charter, name: str, kind: str) -> Words:
     return Text("chosen by the group") if text == OVERRIDE else verbatim(text)
 
 
-def terms_of(tx: Session, poll: Poll) -> Terms:
+def terms_of(tx: Session, poll: PollBase) -> Terms:
     """What the charter of the poll says of polls of its kind."""
     poll_charter = charters.of_poll(tx, poll.id)
     return read_charter(poll_charter.rules).of(poll_charter.kind)

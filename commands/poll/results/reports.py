@@ -1,32 +1,28 @@
-"""What polls tell digests and calendars: results, deadlines, and which stakeholder groups take part."""
+"""What polls tell digests and calendars: outcomes and deadlines."""
 
 from __future__ import annotations
 
-from collections import Counter
 from collections.abc import Iterable
-from datetime import datetime, timedelta
+from datetime import datetime
 from typing import Final
 
 from bot.calendar_entry import CalendarEntry
 from bot.parse.tokenizer import part_of
-from bot.reports import Item, MinutesLine, ReportContext, Result, Section, Share
-from bot.text import Code, Day, Text, Usual, When
+from bot.reports import Item, MinutesLine, ReportContext, Result, Section
+from bot.text import Code, Day, Text, When
 from bot.text.phrases import labelled, sentence, who
-from bot.text.seat_words import capital
-from commands.poll.results import result_json
+from commands.poll.results.declaring import leaves_outcome
+from commands.poll.results.outcome import outcome_of
 from commands.poll.rules.methods import Method
 from commands.poll.rules.verdict import Case
-from commands.poll.values import CARD, State
-from commands.poll.views.result import in_brief, is_advice
-from storage.polls import comments, decisions, pending_outcomes, poll_reports, polls
+from commands.poll.values import CARD, Outcome, State
+from commands.poll.voting.participation import silent_groups
+from storage.polls import comments, over, poll_reports, polls
 from storage.polls.polls import Poll
 from storage.session import Session
 
 MOST: Final = 100
 """Polls that are listed."""
-QUARTER: Final = timedelta(days=91)
-SILENT: Final = 3
-"""Polls in a row without a vote of a stakeholder group: then coordinators hear of it."""
 
 
 def decided(context: ReportContext[Session]) -> Iterable[Item]:
@@ -40,21 +36,23 @@ def undecided(context: ReportContext[Session]) -> Iterable[Item]:
 
 
 def _ended(context: ReportContext[Session], section: Section) -> Iterable[Item]:
-    """Where a person declares the outcome, nothing is said before."""
-    tx, group = context.tx, context.group.id
-    left = {each.poll_key for each in pending_outcomes.within(tx, group)}
-    left |= {each.poll_key for each in decisions.changed(tx, group, context.since) if each.is_declared}
-    for poll in poll_reports.ended(tx, group, context.since):
-        if poll.key in left or (poll.asks_everybody and poll.state == State.CLOSED):
+    """Also what was declared since, set aside or replaced. Where a person declares the outcome, nothing is said
+    before."""
+    for row in over.news(context.tx, context.group.id, context.since):
+        poll = row.poll
+        if poll.asks_everybody and poll.state == State.CLOSED:
             continue
-        result = result_json.read(poll.result) if poll.result else None
-        decides = result is not None and result.verdict.decides and not is_advice(poll, result)
-        urgent = context.coordinates and result is not None and result.verdict.no_result
-        if section is not (Section.DECIDED if decides else Section.COMING if urgent else Section.UNDECIDED):
-            continue
-        text = in_brief(poll, result, counted=context.coordinates)
-        ended = poll.ended_at or poll.closes_at
-        yield Item(ended, text, title=poll.question, card=(CARD, poll.key), urgent=urgent)
+        outcome = outcome_of(context.tx, row)
+        urgent = context.coordinates and poll.state == State.CLOSED and _had_too_few(outcome)
+        is_answered = outcome.adopted is not None
+        if section is (Section.DECIDED if is_answered else Section.COMING if urgent else Section.UNDECIDED):
+            text = outcome.full if context.coordinates else outcome.brief
+            at = row.decision.decided_at if row.decision else poll.ended_at or poll.closes_at
+            yield Item(at, text, title=poll.question, card=(CARD, poll.key), urgent=urgent)
+
+
+def _had_too_few(outcome: Outcome) -> bool:
+    return not outcome.decision and outcome.result is not None and outcome.result.verdict.no_result
 
 
 def to_vote_on(context: ReportContext[Session]) -> Iterable[Item]:
@@ -78,11 +76,14 @@ def commented(context: ReportContext[Session]) -> Iterable[Item]:
 
 def topics(context: ReportContext[Session]) -> Iterable[Item]:
     """For a meeting: polls that ended in a tie, or had too few votes for any result."""
-    for poll in poll_reports.ended(context.tx, context.group.id, context.since):
-        result = result_json.read(poll.result) if poll.state == State.CLOSED and poll.result else None
-        if result is not None and (result.verdict.no_result or result.verdict.case is Case.TIE):
-            text = in_brief(poll, result, counted=True)
-            yield Item(poll.ended_at or poll.closes_at, text, title=poll.question, about=poll.short)
+    for row in over.news(context.tx, context.group.id, context.since):
+        poll = row.poll
+        if poll.state == State.CLOSED and row.decision is None:
+            outcome = outcome_of(context.tx, row)
+            if _had_too_few(outcome) or (outcome.result and outcome.result.verdict.case is Case.TIE):
+                yield Item(
+                    poll.ended_at or poll.closes_at, outcome.full, title=poll.question, about=poll.short
+                )
 
 
 def _told_of(tx: Session, group_id: int, short: str) -> Poll | None:
@@ -108,12 +109,17 @@ def minutes_of_opened(tx: Session, group_id: int, short: str, name: str) -> Minu
 def minutes_of_closed(tx: Session, group_id: int, short: str, name: str) -> MinutesLine | None:
     """Where a person declares the outcome, that is told instead."""
     poll = _told_of(tx, group_id, short)
-    if poll is None or not poll.result or pending_outcomes.of(tx, poll.id) is not None:
+    if poll is None or not poll.result or leaves_outcome(poll):
         return None
-    result = result_json.read(poll.result)
-    text = Text("{result} {question}", result=in_brief(poll, result, counted=True), question=poll.question)
-    decides = result.verdict.decides and not is_advice(poll, result)
-    return MinutesLine(text, short, Result.DECISION if decides else None)
+    return minutes_line(tx, poll)
+
+
+def minutes_line(tx: Session, poll: Poll) -> MinutesLine:
+    """What became of it, for the minutes of a meeting. It counts as a decision only if the group has one."""
+    outcome = outcome_of(tx, poll)
+    text = Text("{result} {question}", result=outcome.full, question=poll.question)
+    is_decision = bool(outcome.decision) and outcome.adopted is not None
+    return MinutesLine(text, poll.short, Result.DECISION if is_decision else None)
 
 
 def coming(context: ReportContext[Session]) -> Iterable[Item]:
@@ -124,44 +130,7 @@ def coming(context: ReportContext[Session]) -> Iterable[Item]:
             yield Item(poll.opens_at, text, title=poll.question)
     if context.coordinates:
         yield from _ended(context, Section.COMING)
-        yield from _silent(context)
-
-
-def _silent(context: ReportContext[Session]) -> Iterable[Item]:
-    """Stakeholder groups with people who could have voted in each of the last polls, and did not."""
-    ended = poll_reports.ended(context.tx, context.group.id, context.at - QUARTER)
-    last = [poll for poll in ended if poll.state == State.CLOSED and poll.result][-SILENT:]
-    silent = [
-        {
-            line.stakeholder
-            for line in result_json.read(poll.result).lines
-            if line.available and not line.voted
-        }
-        for poll in last
-    ]
-    for name in sorted(filter(None, set.intersection(*silent))) if len(last) == SILENT else ():
-        text = Text(
-            "{stakeholder} has not voted in the last {n} polls.", stakeholder=Usual(capital(name)), n=SILENT
-        )
-        yield Item(last[0].ended_at or context.at, text, urgent=True)
-
-
-def participation(context: ReportContext[Session]) -> Iterable[Item]:
-    turnout = poll_reports.turnout(context.tx, context.group.id, context.since)
-    if turnout is not None and turnout.members:
-        text = Text("{n} of {m} members voted this week.", n=turnout.voted, m=turnout.members)
-        yield Item(context.at, text)
-
-
-def shares(context: ReportContext[Session]) -> Iterable[Share]:
-    """Votes in polls that are open or ended since. It is no secret who took part, not even in a secret poll."""
-    counts = Counter(dict(poll_reports.voted(context.tx, context.group.id)))
-    for ended in poll_reports.ended(context.tx, context.group.id, context.since):
-        if ended.state == State.CLOSED and ended.result:
-            for line in result_json.read(ended.result).lines:
-                counts[line.stakeholder or ""] += line.voted
-    counts.pop("", None)  # Who speaks for no stakeholder group is on no side of the balance.
-    yield Share(Text("Voted"), counts)
+        yield from silent_groups(context)
 
 
 def dates(tx: Session, group_id: int, since: datetime) -> Iterable[CalendarEntry]:

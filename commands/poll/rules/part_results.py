@@ -45,7 +45,7 @@ def sum_up(
         parts=write_numbers([number for number in numbers if number in against], numbers),
     )
     if method is Method.SCORE:
-        grades = {number: _grade(result.overall) for number, result in zip(numbers, results, strict=True)}
+        grades = {number: grade_of(result.overall) for number, result in zip(numbers, results, strict=True)}
         titled = dict(zip(numbers, titles, strict=True))
         first = best(grades)[: max(1, len(grades) - 1)]  # Of two or three, not all are the best.
         averages = tuple((titled[number], int(100 * grades[number].average)) for number in first)
@@ -57,5 +57,5 @@ def sum_up(
     return Result(method, passed > 0, (), verdict, overall, lines)
 
 
-def _grade(line: Line) -> Grade:
+def grade_of(line: Line) -> Grade:
     return Grade(line.count("#1"), line.voted - line.count(ABSTAIN))

@@ -8,14 +8,14 @@ from datetime import timedelta
 from bot.blocks import Block, Buttons, Paragraph
 from bot.feature import Call, MembersRemoved, RelatedDetails
 from bot.record.chain import Canonical
+from bot.text import Text
 from commands.poll.asking.cancelling import cancel
 from commands.poll.asking.changes import stay_open
 from commands.poll.details import open_polls, roll_as_json, roll_of
 from commands.poll.managing import add_entry, is_about_rules
-from commands.poll.results import result_json
+from commands.poll.results.outcome import outcome_of
 from commands.poll.rules.terms import without_member
 from commands.poll.values import ChangeKind
-from commands.poll.views import result
 from commands.poll.views.words import ask_again
 from commands.poll.voting.vote import remove_vote
 from storage.polls import alternates, polls, rolls
@@ -73,7 +73,8 @@ def closed_with_their_votes(call: Call[Session], participants: tuple[int, ...]) 
     }
     blocks: list[Block] = []
     for poll in sorted(found.values(), key=lambda poll: -poll.number)[:_TOLD]:
-        outcome = result_json.read(poll.result)
-        if outcome.passed or outcome.winners:
-            blocks += (Paragraph(result.with_these_votes(poll, outcome)), Buttons((ask_again(poll),)))
+        outcome = outcome_of(call.tx, poll)
+        if outcome.adopted:
+            text = Text("{poll} closed with these votes: {outcome}", poll=poll.short, outcome=outcome.full)
+            blocks += (Paragraph(text), Buttons((ask_again(poll),)))
     return RelatedDetails(tuple(blocks))

@@ -1,0 +1,38 @@
+"""When a channel hears of an outcome: once, and again only if what it heard does not hold any more."""
+
+from __future__ import annotations
+
+from datetime import datetime, timedelta
+
+from bot.feature import Call
+from commands.poll.values import RESULT
+from storage import outbox
+from storage.groups import groups
+from storage.polls import polls
+from storage.polls.polls import Poll
+from storage.session import Session
+
+SHARED = timedelta(minutes=5)
+"""Results that come within this time share one post."""
+
+
+def announce_result(tx: Session, poll: Poll, at: datetime) -> None:
+    """One post in each channel, for a poll that closes. It waits for other polls that close soon, and they share it."""
+    channels = list(groups.homes(tx, poll.group_id))
+    for key in polls.closed_since(tx, poll.group_id, at - SHARED):
+        if outbox.hold_back(tx, RESULT, key) == len(channels):
+            polls.change(tx, poll.id, told_in=key)
+            return
+    polls.change(tx, poll.id, told_in=poll.key)
+    last = polls.last_close(tx, poll.group_id, at + SHARED)
+    for channel in channels:
+        outbox.post(tx, RESULT, poll.key, channel, max(at, last or at))
+
+
+def announce_again(call: Call[Session], poll: Poll) -> None:
+    """A post of its own, for an outcome that was declared, changed, set aside or replaced. An earlier post that still
+    waits leaves the poll out, so nothing is told twice."""
+    subject = call.key()
+    polls.change(call.tx, poll.id, told_in=subject)
+    for channel in groups.homes(call.tx, poll.group_id):
+        outbox.post(call.tx, RESULT, subject, channel, call.at)

@@ -1,0 +1,109 @@
+"""Outcomes that a person declares: when that is so, who can do it, and what they go by."""
+
+from __future__ import annotations
+
+from bot.frozen import frozen
+from bot.people import Role, Seat
+from bot.text import Text, Words
+from commands.poll.managing import why_not_neutral
+from commands.poll.results import result_json
+from commands.poll.rules.draws import to_declare
+from commands.poll.rules.methods import OBJECT, Method
+from commands.poll.rules.terms import read_rules
+from commands.poll.rules.verdict import Case
+from commands.poll.values import State
+from storage.groups import seats
+from storage.groups.seats import MemberSeat
+from storage.polls import ballots, objections
+from storage.polls.polls import PollBase
+from storage.session import Session
+
+
+@frozen(kw_only=True)
+class Evidence:
+    """How people voted in a closed poll, for the person who declares its outcome. `in_favour` and `against` are None
+    for a whole, and where the result does not tell them."""
+
+    seats: int
+    """How many could vote."""
+    voted: int
+    silent: int
+    """How many did not vote, and do not support an open objection."""
+    in_favour: int | None
+    against: int | None
+    """Without those who gave up their objection."""
+    assents: bool
+    """Whether no reply counts as agreement."""
+    too_few: bool = False
+    """Whether too few voted for any result."""
+    open_objections: int = 0
+    unanswered: int = 0
+    """Open objections without any answer."""
+    comments: int = 0
+    """Comments without any answer."""
+    overruled: int = 0
+    """Objections that were overruled: the people who raised them have not given them up."""
+
+
+def evidence(tx: Session, poll: PollBase) -> Evidence:
+    """The numbers are those of the result, in which nobody who objects counts as in favour."""
+    result, raised = result_json.read(poll.result), objections.against(tx, poll.id)
+    line, verdict = result.overall, result.verdict
+    is_known = bool(result.method.traits.favour) and not line.withheld and not poll.parts
+    given_up = raised.content.intersection(ballots.voters_for(tx, poll.id, poll.version, OBJECT))
+    return Evidence(
+        seats=line.seats,
+        voted=line.voted,
+        silent=line.seats - line.voted,
+        in_favour=verdict.yes if is_known else None,
+        against=max(0, verdict.no - len(given_up)) if is_known else None,
+        assents=read_rules(poll.rules).assents,
+        too_few=verdict.no_result,
+        open_objections=len(raised.standing),
+        unanswered=len(raised.unanswered),
+        comments=objections.comments_without_answer(tx, poll.id),
+        overruled=len(raised.overruled),
+    )
+
+
+def has_passed(poll: PollBase) -> bool:
+    """By its votes. What was cancelled never has, whatever was voted."""
+    return poll.state == State.CLOSED and bool(poll.result) and result_json.read(poll.result).passed
+
+
+def winning_answers(poll: PollBase) -> tuple[str, ...]:
+    """The answers that won; empty where the poll has none."""
+    winners = result_json.read(poll.result).winners
+    return tuple(poll.options[int(pick[1:]) - 1] for pick in winners if pick.startswith("#"))
+
+
+def leaves_outcome(poll: PollBase) -> bool:
+    """Whether a person declares the outcome: by its rules or method, or of a tie under rules with a casting vote."""
+    rules = read_rules(poll.rules)
+    if rules.declared or not poll.result:
+        return rules.declared or poll.method in (Method.HUM, Method.ROUGH)
+    return to_declare(rules, result_json.read(poll.result))
+
+
+def tied_answers(poll: PollBase) -> tuple[str, ...]:
+    """Those among which somebody chooses by a casting vote, where the rules leave a tie to that."""
+    if not poll.result or not leaves_outcome(poll):
+        return ()
+    verdict = result_json.read(poll.result).verdict
+    tied = verdict.answers if verdict.case is Case.TIE else ()
+    return tuple(poll.options[int(pick[1:]) - 1] for pick, _ in tied if pick.startswith("#"))
+
+
+def why_not_declarer(tx: Session, poll: PollBase, seat: MemberSeat | Seat) -> Words | None:
+    """Why this facilitator cannot declare the outcome; None for those who can. A coordinator has the casting vote."""
+    if tied_answers(poll):
+        return None if seat.acts_as is Role.COORDINATOR else Text("A coordinator has the casting vote.")
+    return why_not_neutral(tx, poll, seat.number, declaring=True)
+
+
+def declarers(tx: Session, poll: PollBase) -> list[MemberSeat]:
+    """Who can declare the outcome: the person who asked, where the rules say so, else neutral facilitators."""
+    facilitators = seats.facilitators(tx, poll.group_id)
+    able = [seat for seat in facilitators if why_not_declarer(tx, poll, seat) is None]
+    asker = [seat for seat in able if seat.number == poll.opener]
+    return asker or [seat for seat in able if seat.acts_as is Role.FACILITATOR] or able

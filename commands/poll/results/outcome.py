@@ -1,0 +1,94 @@
+"""What became of a question that is over: the one source for all places that tell of it.
+
+Cards, lists, the weekly post, minutes, pages and e-mails show an `Outcome`, or its word alone. None of them reads
+stored results or decisions: an import rule sees to that.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import replace
+
+from commands.poll.results import result_json
+from commands.poll.results.declaring import declarers, tied_answers
+from commands.poll.rules.declared import DecisionState, Step
+from commands.poll.rules.methods import Method
+from commands.poll.rules.results import Result
+from commands.poll.rules.secrecy import without_small_numbers
+from commands.poll.values import Outcome, State, Visibility, is_over
+from commands.poll.views import declared, result, wholes
+from storage.polls import comments, contests, over, polls, signatures
+from storage.polls.decisions import Decision
+from storage.polls.over import Over
+from storage.polls.polls import PollBase
+from storage.session import Session
+
+
+def outcome_of(tx: Session, poll: PollBase | Over, *, public: bool = False) -> Outcome:
+    """What became of a poll that is over, or of one part. Lists pass rows of `storage.polls.over`, and save a query.
+
+    `public`: for readers outside the group, who learn nothing of a stakeholder group in which very few voted.
+    """
+    row = poll if isinstance(poll, Over) else over.of(tx, poll.id)
+    outcome, decision = _before_replacement(tx, row, public=public), row.decision
+    if decision is not None and decision.state == DecisionState.SUPERSEDED:
+        outcome = declared.replaced(outcome, decision)
+    return outcome
+
+
+def outcomes_of_parts(tx: Session, whole: PollBase, *, public: bool = False) -> dict[str, Outcome]:
+    """By the number of each part that is over."""
+    rows = over.parts(tx, whole.id)
+    return {row.poll.part: outcome_of(tx, row, public=public) for row in rows if is_over(row.poll)}
+
+
+def outcomes_of(tx: Session, listed: Iterable[PollBase], *, public: bool = False) -> dict[int, Outcome]:
+    """By the id of each of these polls that is over."""
+    return {poll.id: outcome_of(tx, poll, public=public) for poll in listed if is_over(poll)}
+
+
+def visible_result(poll: PollBase, counted: Result, *, public: bool) -> Result:
+    """The counted votes as a reader may see them. Those of a secret poll never had small numbers."""
+    return without_small_numbers(counted) if public and poll.visibility != Visibility.SECRET else counted
+
+
+def _before_replacement(tx: Session, row: Over, *, public: bool) -> Outcome:
+    """What it is, or what it was until a later decision took its place."""
+    poll, due_at, decision = row
+    counted = visible_result(poll, result_json.read(poll.result), public=public) if poll.result else None
+    if poll.state == State.WITHDRAWN:
+        outcome = declared.cancelled(polls.changes(tx, poll.id) or polls.changes(tx, poll.part_of or 0))
+    elif poll.method == Method.SIGNATURES:
+        outcome = result.signed(signatures.signed(tx, poll.id))
+    elif counted is None:
+        outcome = result.commented(comments.heard(tx, poll.id))
+    elif due_at is not None:
+        able = [] if poll.part else declarers(tx, poll)  # A report would ask that for each of its parts.
+        tie = result.by_votes(poll, counted).text if tied_answers(poll) else None
+        outcome = declared.waits(able[0].name if len(able) == 1 else "", due_at, tie)
+    elif poll.parts and (poll.method != Method.SCORE or (decision is not None and decision.is_declared)):
+        outcome = _of_whole(tx, row, public=public)
+    elif decision is not None and decision.is_declared:
+        outcome = _as_declared(tx, decision)
+    else:
+        outcome = result.by_votes(poll, counted)
+    return replace(outcome, result=counted, decision=decision.short if decision else "")
+
+
+def _of_whole(tx: Session, row: Over, *, public: bool) -> Outcome:
+    """A whole has no outcome of its own: it tells those of its parts."""
+    is_replaced = row.decision is not None and row.decision.state == DecisionState.SUPERSEDED
+    of_part = _before_replacement if is_replaced else outcome_of
+    parts = {part.poll.part: of_part(tx, part, public=public) for part in over.parts(tx, row.poll.id)}
+    outcome = wholes.by_parts(row.poll, parts)
+    if row.decision is None or not row.decision.is_declared:
+        return outcome
+    return declared.whole(outcome, row.decision, [*parts.values()])
+
+
+def _as_declared(tx: Session, decision: Decision) -> Outcome:
+    is_untouched = decision.state == DecisionState.STANDS and decision.changed_seq == decision.rationale_seq
+    rows = [] if is_untouched else contests.of(tx, decision.id)
+    gathering = next((each for each in reversed(rows) if each.state == Step.GATHERING), None)
+    supporters = 1 + len(contests.supporters(tx, gathering.id)) if gathering else 0
+    return declared.by_person(decision, rows, supporters)

@@ -1,0 +1,63 @@
+"""The post that tells a channel what became of a question."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from typing import NamedTuple
+
+from bot.addresses import MessageRef
+from bot.blocks import Block, Buttons, Paragraph, State
+from bot.text import Link, Plural, Text, Words, verbatim
+from commands.poll.values import Outcome
+from commands.poll.views.words import button
+from storage.polls.polls import Poll
+
+
+class Announced(NamedTuple):
+    """`card`: where the question stands in this channel, if it does."""
+
+    poll: Poll
+    outcome: Outcome
+    card: MessageRef | None
+
+
+def in_chat(announced: Sequence[Announced]) -> tuple[Block, ...]:
+    """One line for each. It leads to the card, which has the rest."""
+    return tuple(map(_line, announced))
+
+
+def on_list(announced: Sequence[Announced]) -> Iterator[Block]:
+    """On a mailing list no card is edited, so the post has it all."""
+    for poll, outcome, _ in announced:
+        yield _line(Announced(poll, outcome, None))
+        yield Paragraph(outcome.text)
+        if outcome.why:
+            yield outcome.why
+        yield Buttons((button(poll, Text("Details"), "poll show"),))
+
+
+def notification(announced: Sequence[Announced]) -> Words:
+    """The line for phones."""
+    poll, outcome, _ = announced[0]
+    line = Text("{word}: {question}", word=outcome.word, question=_title(poll))
+    if len(announced) == 1:
+        return line
+    return Plural(
+        "{line} And {n} more poll closed.",
+        "{line} And {n} more polls closed.",
+        n=len(announced) - 1,
+        line=line,
+    )
+
+
+def _line(announced: Announced) -> State:
+    poll, outcome, card = announced
+    question = Text("{question}", question=Link(_title(poll), card)) if card else _title(poll)
+    return State(Text("{word}:", word=outcome.word), question, outcome.tone)
+
+
+def _title(poll: Poll) -> Words:
+    """The title of a part says little by itself."""
+    return (
+        Text("{part} {title}", part=poll.short, title=poll.question) if poll.part else verbatim(poll.question)
+    )

@@ -1,0 +1,57 @@
+"""Who takes part in polls, for digests: how many members, and which stakeholder groups."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterable
+from datetime import timedelta
+from typing import Final
+
+from bot.reports import Item, ReportContext, Share
+from bot.text import Text, Usual
+from bot.text.seat_words import capital
+from commands.poll.results import result_json
+from commands.poll.values import State
+from storage.polls import poll_reports
+from storage.session import Session
+
+QUARTER: Final = timedelta(days=91)
+SILENT: Final = 3
+"""Polls in a row without a vote of a stakeholder group: then coordinators hear of it."""
+
+
+def silent_groups(context: ReportContext[Session]) -> Iterable[Item]:
+    """Stakeholder groups with people who could have voted in each of the last polls, and did not."""
+    ended = poll_reports.ended(context.tx, context.group.id, context.at - QUARTER)
+    last = [poll for poll in ended if poll.state == State.CLOSED and poll.result][-SILENT:]
+    silent = [
+        {
+            line.stakeholder
+            for line in result_json.read(poll.result).lines
+            if line.available and not line.voted
+        }
+        for poll in last
+    ]
+    for name in sorted(filter(None, set.intersection(*silent))) if len(last) == SILENT else ():
+        text = Text(
+            "{stakeholder} has not voted in the last {n} polls.", stakeholder=Usual(capital(name)), n=SILENT
+        )
+        yield Item(last[0].ended_at or context.at, text, urgent=True)
+
+
+def members_who_voted(context: ReportContext[Session]) -> Iterable[Item]:
+    turnout = poll_reports.turnout(context.tx, context.group.id, context.since)
+    if turnout is not None and turnout.members:
+        text = Text("{n} of {m} members voted this week.", n=turnout.voted, m=turnout.members)
+        yield Item(context.at, text)
+
+
+def shares(context: ReportContext[Session]) -> Iterable[Share]:
+    """Votes in polls that are open or ended since. It is no secret who took part, not even in a secret poll."""
+    counts = Counter(dict(poll_reports.voted(context.tx, context.group.id)))
+    for ended in poll_reports.ended(context.tx, context.group.id, context.since):
+        if ended.state == State.CLOSED and ended.result:
+            for line in result_json.read(ended.result).lines:
+                counts[line.stakeholder or ""] += line.voted
+    counts.pop("", None)  # Who speaks for no stakeholder group is on no side of the balance.
+    yield Share(Text("Voted"), counts)
