@@ -32,7 +32,7 @@ async def tied(world: World, asked: str = ELECTION) -> dict[str, Actor]:
     for name, choice in zip(people, ("1 > 2", "2 > 1", "1", "2") if ranked else "1212", strict=True):
         heard = await people[name].says(f"/poll vote P-1 {choice}")
         assert heard.ok, heard.text
-    assert (await world.passes(days=7)).post().startswith("Tie: ")
+    assert (await world.passes(days=7)).post().startswith("– Tie: ")
     return people
 
 
@@ -41,7 +41,7 @@ async def test_who_is_elected_before_the_tie_is_told(world: World) -> None:
     await people[0].says(f"{ELECTION} rule:scottish-stv seats:2")
     for voter, line in zip(people, ("vote P-1 1", "vote P-1 1", "vote P-1 2", "vote 3 2"), strict=True):
         assert (await voter.says(f"/{line}")).ok, line
-    assert "Boris, Chen. Elected already: Amina." in (await world.passes(days=7)).post()
+    assert "Boris, Chen. Elected already: Amina." in (await world.passes(days=7)).outcome()
 
 
 def repeated(pool: list[str], folder: Path, out: object) -> list[str]:

@@ -49,11 +49,11 @@ async def declared(world: World, *rules: str) -> list[Actor]:
 async def test_the_card_and_its_one_reply(world: World) -> None:
     await declared(world)
     as_in_book(
-        "outcome-card", world.card("P-1"), proposal=PROPOSAL, name="ana", why=WHY, until="Mon 15 Feb 2027", id="P-1",
+        "outcome-card", world.card("P-1"), proposal=PROPOSAL, name="ana", until="Mon 15 Feb 2027", id="P-1",
         change={"10 of 12": "3 of 4"},
     )  # fmt: skip
-    reply = written(world.card("Declared by"))
-    assert reply == [f"**Rough consensus:** {PROPOSAL}", f"Declared by ana: {WHY}", "[Add action] [Details]"]
+    assert written(world.card("Rough consensus:")) == [f"✓ **Rough consensus:** {PROPOSAL}"]
+    assert WHY in (await world.person("dan").presses("Details", on="P-1")).text
 
 
 async def test_each_step_is_one_line_on_the_card(world: World) -> None:
@@ -63,16 +63,22 @@ async def test_each_step_is_one_line_on_the_card(world: World) -> None:
         return written(world.card("P-1"))[1]
 
     await chloe.says('/outcome P-1 challenge "Nobody counted the islands."')
-    assert line() == "! **Challenge from chloé.** ana answers by Tue 22 Dec, 09:00."
+    assert (
+        line()
+        == "! **Rough consensus, but challenged.** chloé challenges it. ana answers by Tue 22 Dec, 09:00."
+    )
     assert written(await waiting(world, ana, "challenges"))[-1] == "[Keep outcome] [Change outcome] [Details]"
     await ana.says('/decision answer D-1 "They are in chapter 2."')
-    assert line() == "✓ **Rough consensus**, kept after a challenge."
+    assert line() == "✓ **Rough consensus.** Kept after a challenge."
     assert written(await waiting(world, chloe, "kept"))[-1] == "[Accept] [Appeal]"
     await chloe.says('/outcome P-1 appeal "Send it back."')
-    assert line() == "! **Appeal from chloé.** The area director decides by Tue 22 Dec, 09:00."
+    assert (
+        line()
+        == "! **Rough consensus, but appealed.** chloé appeals. The area director decides by Tue 22 Dec, 09:00."
+    )
     assert written(await waiting(world, ben, "appeals"))[-1] == "[Confirm outcome] [Set aside] [Details]"
     await ben.says('/decision rule D-1 confirmed "All views were heard."')
-    assert line() == "✓ **Rough consensus**, confirmed on appeal."
+    assert line() == "✓ **Rough consensus.** Confirmed on appeal."
 
 
 async def test_the_windows_of_a_challenge_and_an_appeal(world: World) -> None:

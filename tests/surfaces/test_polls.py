@@ -152,8 +152,7 @@ async def test_the_one_reply(world: World) -> None:
     await people[0].says(f'/poll "{DRAFT}"')
     await vote(people, *["Yes"] * 4, "Yes", "Abstain", "No", "No")
     await world.passes(days=7)
-    change = {"Yes: 5. No: 2.": "Yes: 5. No: 2. Abstained: 1."}
-    as_in_book("result-reply-failed", world.card("Did not pass:"), change=change, question=DRAFT)
+    as_in_book("result-reply-failed", world.card("Did not pass:"), question=DRAFT)
 
 
 async def test_a_tie_is_broken_or_asked_again(world: World) -> None:
@@ -162,6 +161,8 @@ async def test_a_tie_is_broken_or_asked_again(world: World) -> None:
     await vote(people, *["Nairobi"] * 5, *["Geneva"] * 5)
     await world.passes(days=7)
     as_in_book("result-reply-tie", world.card("Tie:"), question="Where do we meet?")
+    assert "Ask again" in (await people[1].says("/poll P-1")).text, "every member can post polls here"
+    await people[0].says("/poll P-1")
     assert "such as a lottery" in " ".join((await people[0].presses("Break the tie")).text.split())
 
 
@@ -203,7 +204,7 @@ async def test_too_few(world: World) -> None:
     await people[0].says(f'/poll "{DRAFT}" quorum:1/2')
     await vote(people, "Yes", "Yes")
     await world.passes(days=7)
-    as_in_book("poll-noquorum", world.card("Closed Tue"), **OVER)
+    as_in_book("poll-noquorum", world.card("2 of 12"), **OVER)
 
 
 async def test_too_few_for_a_decision(world: World) -> None:
@@ -222,12 +223,12 @@ async def test_cancelled(world: World) -> None:
     await people[0].says(f'/poll withdraw P-1 "{why}"')
     said: dict[str, Any] = {
         "question": DRAFT,
-        "cancelled": why,
         "name": "ana",
         "closed": "Tue 1 Dec",
         "id": "P-1",
     }
     as_in_book("poll-cancelled", world.card("P-1"), **said)
+    assert why in (await people[1].says("/poll P-1")).text
 
 
 async def test_asking(world: World) -> None:
@@ -244,9 +245,7 @@ async def test_polls_that_close_together_share_a_reply(world: World) -> None:
         await vote(people, "Yes", "Yes", "Yes", on=f"P-{number}")
     await people[0].says('/poll "Cake?" closes:saturday')
     posts = (await world.passes(days=4)).posts
-    assert [post for post in posts if post.startswith("Passed")] == [
-        "Passed: Tea?\nPassed: Coffee?\nDetails:\n[1] Tea?  [2] Coffee?"
-    ]
+    assert [post for post in posts if post.startswith("✓ Passed")] == ["✓ Passed: Tea?\n✓ Passed: Coffee?"]
 
 
 async def test_undo_takes_the_card_away(world: World) -> None:

@@ -14,7 +14,6 @@ from typing import Any
 from bot.charter_values import lasting
 from bot.charters import OVERRIDE, Charter, Ruled, Terms, read_charter
 from bot.frozen import frozen
-from bot.people import Role
 from bot.refusals import Fault, Refusal
 from bot.text import Code, Text, Words, listing, verbatim
 from commands.poll.commands import Open
@@ -101,11 +100,6 @@ def terms_of(tx: Session, poll: PollBase) -> Terms:
     """What the charter of the poll says of polls of its kind."""
     poll_charter = charters.of_poll(tx, poll.id)
     return read_charter(poll_charter.rules).of(poll_charter.kind)
-
-
-def members_ask(tx: Session, poll: Poll) -> bool:
-    """Whether every member may post polls, and not only facilitators."""
-    return terms_of(tx, poll).openers == Role.MEMBER.value
 
 
 def bounds_of(tx: Session, group_id: int, kind: str, faults: list[Fault]) -> Bounds:
