@@ -34,8 +34,7 @@ async def test_secrets_are_put_back_and_no_vote_is_lost(postgres_url: str) -> No
     assert file.stat().st_mode & 0o777 == 0o600
     crash(postgres_url)
     assert (await eve.says("/vote P-1 Geneva")).ok
-    closed = " ".join((await world.passes(days=3)).post().split())
-    assert "Geneva: Where? 5 votes." in closed
+    assert (await world.passes(days=3)).outcome().startswith("Geneva. 5 votes.")
     assert file.read_text().strip() == "{}"
     await world.stage.close()
 

@@ -133,7 +133,7 @@ async def test_a_substitute_takes_the_place_of_who_steps_aside(world: World) -> 
     assert (await ben.says("/poll vote P-1 no")).why is Why.NOT_ALLOWED
     for actor in (ana, dan):
         await actor.says("/poll vote P-1 yes")
-    assert "Yes: 3" in (await ana.says("/poll close P-1")).post()
+    assert "Yes: 3" in (await ana.says("/poll close P-1")).outcome()
 
 
 async def test_who_was_asked_after_the_opening_does_not_vote(world: World) -> None:
