@@ -87,8 +87,12 @@ def _of_whole(tx: Session, row: Over, *, public: bool) -> Outcome:
 
 
 def _as_declared(tx: Session, decision: Decision) -> Outcome:
+    if decision.state == DecisionState.SET_ASIDE:
+        return declared.set_aside(
+            decision, max(contests.of(tx, decision.id), key=lambda each: each.answer_seq)
+        )
     is_untouched = decision.state == DecisionState.STANDS and decision.changed_seq == decision.rationale_seq
-    rows = [] if is_untouched else contests.of(tx, decision.id)
+    rows = [] if is_untouched else contests.current(contests.of(tx, decision.id))
     gathering = next((each for each in reversed(rows) if each.state == Step.GATHERING), None)
     supporters = 1 + len(contests.supporters(tx, gathering.id)) if gathering else 0
     return declared.by_person(decision, rows, supporters)
