@@ -15,6 +15,7 @@ down_revision = "0028"
 def upgrade() -> None:
     confirmed_signatures()
     ask_platforms_about_people()
+    one_outcome()
     parts_without_rolls()
     votes_for_what_was_read()
 
@@ -72,6 +73,21 @@ def ask_platforms_about_people() -> None:
         ("seat", "other_roles"),
     ):
         op.drop_column(table, column)
+
+
+def one_outcome() -> None:
+    """A whole tells the outcomes of its parts, which are replaced with it. Declared outcomes are ordinary results."""
+    op.execute("UPDATE decision SET outcome = '' WHERE poll_id IN (SELECT id FROM poll WHERE parts > 0)")
+    replacement = """(SELECT whole.replaced_by_id FROM decision AS whole
+        WHERE whole.group_id = decision.group_id AND whole.number = decision.number AND whole.part = '')"""
+    op.execute(
+        f"""UPDATE decision SET state = 'superseded', replaced_by_id = {replacement}
+        WHERE state = 'stands' AND {replacement} IS NOT NULL"""  # noqa: S608
+    )
+    op.execute(
+        "UPDATE poll SET told_in = key WHERE key IN (SELECT subject FROM outbox WHERE kind = 'decision reply')"
+    )
+    op.execute("UPDATE outbox SET kind = 'poll result' WHERE kind = 'decision reply'")
 
 
 def votes_for_what_was_read() -> None:
