@@ -60,7 +60,7 @@ def export(url: str, name: str) -> Exported:
 
 
 def _look(tx: Session, name: str) -> tuple[Group, list[CalendarEntry]]:
-    from commands import FEATURES
+    from bot.app.plugins import all_features
     from storage.groups import groups
 
     called = groups.called(tx, name)
@@ -73,5 +73,5 @@ def _look(tx: Session, name: str) -> tuple[Group, list[CalendarEntry]]:
         names = ", ".join(groups.names(tx, _NAMED)) or "none"
         raise NoGroup(f"There is no group “{name}” in this database. It has: {names}.")
     group = matches[0]
-    calendars = [feature.overview.dates for feature in FEATURES if feature.overview.dates]
+    calendars = [feature.overview.dates for feature in all_features() if feature.overview.dates]
     return group, [event for calendar in calendars for event in calendar(tx, group.id, _ALWAYS)]

@@ -12,6 +12,7 @@ from functools import partial
 from itertools import count
 from pathlib import Path
 
+from bot.app.plugins import all_features, outside_platforms
 from bot.app.watch import Watch
 from bot.engine import Engine
 from bot.feature import Registry
@@ -23,7 +24,6 @@ from bot.platforms import Platform, Services, SettingsError
 from bot.ports import Clock, Gateway, Unavailable, Web
 from bot.settings import Settings
 from bot.system import SystemClock, new_key
-from commands import FEATURES
 from storage import copies
 from storage.database import Database
 from storage.jobs import StoredJobs
@@ -99,7 +99,7 @@ def build(
     """Opens the database, and makes its tables if it is empty. `gateways` by platform; `web`: our pages. Only with
     `restores` it may be a copy. Without budgets people can do everything as often as they like. Raises
     StorageTrouble."""
-    clock = clock or SystemClock()
+    clock, features = clock or SystemClock(), all_features()
     database = Database(url)
     database.take()
     try:
@@ -110,7 +110,7 @@ def build(
     except BaseException:
         database.release()
         raise
-    registry = Registry(FEATURES, web, has_budgets=has_budgets)
+    registry = Registry(features, web, has_budgets=has_budgets)
     engine = Engine(registry, store, clock, key)
     jobs = StoredJobs(store)
     courier = Courier(registry, store, jobs, gateways, clock, card_rest)
@@ -122,7 +122,7 @@ def build(
 
 
 def platforms(settings: Settings, clock: Clock) -> tuple[Platform[Session], ...]:
-    """The configured platforms. The others are not loaded."""
+    """The configured platforms, and those of other packages. The others are not loaded. Raises SettingsError."""
     made: list[Platform[Session]] = []
     if "Slack" in settings.platforms:
         from adapters.slack.platform import SlackPlatform
@@ -132,7 +132,7 @@ def platforms(settings: Settings, clock: Clock) -> tuple[Platform[Session], ...]
         from adapters.discord.platform import DiscordPlatform
 
         made.append(DiscordPlatform(settings, commands(), clock))
-    return tuple(made)
+    return (*made, *outside_platforms(settings, commands(), clock))
 
 
 def manifest(name: str, settings: Settings, mode: str | None) -> str:
@@ -151,7 +151,7 @@ def manifest(name: str, settings: Settings, mode: str | None) -> str:
 
 def commands() -> Mapping[str, Spec]:
     """All commands by path."""
-    return {path: spec_of(handler.command) for path, handler in Registry(FEATURES).commands.items()}
+    return {path: spec_of(handler.command) for path, handler in Registry(all_features()).commands.items()}
 
 
 async def run(settings: Settings, url: str, say: Callable[[str], None], greet: Callable[[str], None]) -> None:

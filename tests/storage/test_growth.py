@@ -1,10 +1,10 @@
-"""What people do each day costs the same, however many others use the same installation."""
+"""What people do each day costs the same, however many groups there are, and however old theirs is."""
 
 from __future__ import annotations
 
 from pathlib import Path
 
-from tests.growth import measure
+from tests.growth import measure, measure_age
 
 MOST = 1.2
 
@@ -13,3 +13,9 @@ async def test_other_groups_and_old_cards_cost_nothing(tmp_path: Path) -> None:
     few, many = await measure(tmp_path)
     grown = {name: many[name] / few[name] for name in few}
     assert all(ratio <= MOST for ratio in grown.values()), grown
+
+
+async def test_five_years_cost_an_inbox_and_a_vote_nothing(tmp_path: Path) -> None:
+    young, old = await measure_age(tmp_path)
+    grown = {name: old[name] / young[name] for name in young}
+    assert all(ratio <= MOST for ratio in grown.values()), (young, old)

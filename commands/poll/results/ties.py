@@ -42,7 +42,7 @@ def keep_tie(tx: Session, poll: Poll, result: Result) -> None:
     drawn = to_draw(rules, poll.options, result)
     if drawn and not charters.of_poll(tx, poll.id).purpose:
         ranked = rules.method is Method.RANKED
-        ties.keep(tx, poll.id, drawn, rankings(rules, ballots_of(tx, poll, rules)) if ranked else ())
+        ties.keep(tx, poll, drawn, rankings(rules, ballots_of(tx, poll, rules)) if ranked else ())
 
 
 def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:

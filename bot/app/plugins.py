@@ -1,0 +1,77 @@
+"""Features and platforms of other packages, found by their entry points. docs/guides/extending.md explains them."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Mapping
+from functools import cache
+from importlib.metadata import EntryPoint, entry_points
+from typing import TYPE_CHECKING, Any
+
+from bot.platforms import Platform, SettingsError
+
+if TYPE_CHECKING:
+    from bot.feature import Feature
+    from bot.parse.spec import Spec
+    from bot.ports import Clock
+    from bot.settings import Settings
+    from storage.session import Session
+
+    MakePlatform = Callable[[Settings, Mapping[str, Spec], Clock], Platform[Session]]
+
+FEATURES, PLATFORMS = "convenor.features", "convenor.platforms"
+OUR_PLATFORMS = ("console", "discord", "slack", "web")
+
+
+def installed(group: str) -> list[EntryPoint]:
+    """By name. Nothing is imported yet."""
+    return sorted(entry_points(group=group), key=lambda each: each.name)
+
+
+@cache
+def all_features() -> tuple[Feature[Session], ...]:
+    """Ours, then those of other packages. Raises SettingsError if one cannot be loaded, or claims a name that is
+    taken."""
+    from bot.feature import Feature, Registry
+    from commands import FEATURES as OURS
+
+    features = OURS
+    for entry in installed(FEATURES):
+        feature = _load(entry)
+        if not isinstance(feature, Feature):
+            raise _unusable(entry, f"{entry.value} is no Feature")
+        if any(each.name == feature.name for each in features):
+            raise _unusable(entry, f"there is a feature {feature.name!r} already")
+        features = (*features, feature)
+        try:
+            Registry(features)
+        except ValueError as taken:
+            raise _unusable(entry, str(taken)) from taken
+    return features
+
+
+def outside_platforms(
+    settings: Settings, commands: Mapping[str, Spec], clock: Clock
+) -> Iterator[Platform[Session]]:
+    """Those of other packages. Raises SettingsError if one cannot be loaded, or has a wrong name."""
+    for entry in installed(PLATFORMS):
+        if entry.name in OUR_PLATFORMS:
+            raise _unusable(entry, f"there is a platform {entry.name!r} already")
+        make: MakePlatform = _load(entry)
+        platform = make(settings, commands, clock)
+        if platform.name != entry.name:
+            raise _unusable(
+                entry, f"its platform is called {platform.name!r}, and its entry point {entry.name!r}"
+            )
+        yield platform
+
+
+def _load(entry: EntryPoint) -> Any:
+    try:
+        return entry.load()
+    except Exception as fault:
+        raise _unusable(entry, f"{entry.value} cannot be loaded ({type(fault).__name__}: {fault})") from fault
+
+
+def _unusable(entry: EntryPoint, why: str) -> SettingsError:
+    package = entry.dist.name if entry.dist else entry.name
+    return SettingsError(f"The package {package} cannot be used: {why}. Update it, or uninstall it.")
