@@ -19,6 +19,8 @@ from storage.db.trouble import Kind, StorageTrouble
 if TYPE_CHECKING:
     from alembic.config import Config
 
+FIRST = "0028"
+"""The oldest version that we can migrate."""
 _ANEW = "_alembic_tmp_"
 """How the name of a table begins that Alembic makes anew."""
 
@@ -39,6 +41,12 @@ def migrate(database: Database, at: datetime) -> Migrated:
     before, head = database.version(), head_version()
     if before is not None and before > head:
         raise newer(before)
+    if before is not None and before < FIRST:
+        raise StorageTrouble(
+            Kind.OLDER,
+            f"This database is from before the first release (its version is {before}), and cannot be migrated."
+            " Start with a new database.",
+        )
     if before is None:
         database.prepare()
     if before in (None, head):

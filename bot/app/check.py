@@ -8,6 +8,7 @@ from datetime import UTC, datetime
 from pathlib import Path
 from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 
+from bot.app import plugins
 from bot.ports import Finding
 from bot.settings import BadSettings, Settings
 from bot.text import catalog
@@ -23,8 +24,15 @@ def of_settings(settings: Settings) -> Iterator[Finding]:
     yield Finding("configuration", "every setting can be read")
     for half in settings.halves:
         yield Finding("configuration", "is not complete", half)
-    if not settings.platforms:
+    if not settings.platforms and not plugins.installed(plugins.PLATFORMS):
         yield Finding("platforms", "none is set, so convenor run opens the playground")
+
+
+def of_packages() -> Iterator[Finding]:
+    """What other packages add. It runs with all our rights, so operators should know of it."""
+    for kind, group in (("feature", plugins.FEATURES), ("platform", plugins.PLATFORMS)):
+        for entry in plugins.installed(group):
+            yield Finding(f"{kind} {entry.name}", f"comes from another package: {entry.value}")
 
 
 def of_files(*files: Path) -> Iterator[Finding]:

@@ -24,6 +24,7 @@ from bot.platforms import Platform, Services, SettingsError
 from bot.ports import Clock, Gateway, Unavailable, Web
 from bot.settings import Settings
 from bot.system import SystemClock, new_key
+from commands import FEATURES
 from storage import copies
 from storage.database import Database
 from storage.jobs import StoredJobs
@@ -104,6 +105,8 @@ def build(
     database.take()
     try:
         database.prepare()
+        if features != FEATURES:
+            database.add_outside_tables()
         if not restores:
             copies.refuse(database)
         store = Store(database)
