@@ -339,8 +339,13 @@ import sys
 import pytest
 from storage.migrations.__main__ import main
 main("Notes")
-sys.exit(pytest.main(["-q", "-p", "no:cacheprovider", "tests/stories/test_recipe.py"]))
+sys.exit(pytest.main(["-q", "-p", "no:cacheprovider", *sys.argv[1:]]))
 """
+_AFTER_THE_RECIPE = (
+    "tests/stories/test_recipe.py",
+    "tests/test_journey.py::test_what_is_done_often_passes_through_few_files",
+    "tests/test_house.py::test_a_command_of_several_words_names_its_feature",
+)
 
 
 def test_the_recipe_for_a_feature_works(tmp_path: Path) -> None:
@@ -359,7 +364,7 @@ def test_the_recipe_for_a_feature_works(tmp_path: Path) -> None:
     listed = features.read_text(encoding="utf-8").replace("    member,\n", "    member,\n    note,\n")
     features.write_text(listed.replace("    member.feature,\n", "    member.feature,\n    note.feature,\n"))
     ran = subprocess.run(
-        [sys.executable, "-P", "-c", _MADE],
+        [sys.executable, "-P", "-c", _MADE, *_AFTER_THE_RECIPE],
         cwd=tmp_path,
         env={**os.environ, "PYTHONPATH": str(tmp_path), "CONVENOR_REQUIRE_POSTGRES": ""},
         capture_output=True,
@@ -367,4 +372,4 @@ def test_the_recipe_for_a_feature_works(tmp_path: Path) -> None:
         check=False,
     )
     assert ran.returncode == 0, ran.stdout + ran.stderr
-    assert "1 passed" in ran.stdout
+    assert "3 passed" in ran.stdout
