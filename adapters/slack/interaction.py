@@ -33,8 +33,6 @@ class Interaction:
     channel: str = ""
     channel_name: str = ""
     """Empty for private channels."""
-    is_public: bool | None = None
-    """Whether everybody in the workspace can read the channel."""
     thread: str = ""
     name: str = ""
     response_url: str = ""
@@ -157,7 +155,6 @@ def _interaction(team: str, body: Payload, kind: str, mark: str) -> Interaction:
         ),
         # Slack has only these names for private channels.
         channel_name="" if channel_name in (_PRIVATE, _DIRECT) else channel_name,
-        is_public=None if channel_name in ("", _DIRECT) else channel_name != _PRIVATE,
         # Answers stay in the thread.
         thread=_first(
             container.get("thread_ts"), part(body, "message").get("thread_ts"), event.get("thread_ts")

@@ -10,7 +10,7 @@ from typing import Any, Final, Protocol
 from adapters.slack.faults import FAULTS, code_of
 from adapters.slack.interaction import Interaction, Payload, of_event, part
 from adapters.slack.markup import PLATFORM
-from adapters.slack.names import Names
+from adapters.slack.names import Names, profile_of
 from adapters.slack.workspaces import Installed, NotInstalled, Workspaces
 from bot.addresses import AccountRef, ChannelRef
 from bot.boundary import Answer, Door, Nobody, PlatformFacts, Request
@@ -59,7 +59,9 @@ class SlackPlace:
                 user = part(event, "user")
                 account = AccountRef(PLATFORM, installed.team, str(user.get("id") or ""))
                 everywhere = ChannelRef(PLATFORM, installed.team, "")
-                await self._sees(about, account, everywhere, here=not user.get("deleted"))
+                self._names.forget(installed.team, account.user)
+                known = profile_of(user, installed.team).facts(Sighting(account, not user.get("deleted")))
+                await self._tells(about, "place seen", everywhere, known=known)
             case "subteam_members_changed":
                 await self._follows(about, installed, event)
             case "subteam_updated" if (group := part(event, "subteam")).get("date_delete"):
@@ -84,8 +86,8 @@ class SlackPlace:
                 account, its = AccountRef(PLATFORM, installed.team, str(user)), frozenset((role,))
                 profile = await self._names.of(installed.team, account.user)
                 sighting = Sighting(account, marks=its) if has else Sighting(account, lost=its)
-                known = PlatformFacts(name=profile.name, sighting=sighting)
-                await self._tells(about, f"place seen {user}", everywhere, known=known)
+                if not profile.bot:
+                    await self._tells(about, f"place seen {user}", everywhere, known=profile.facts(sighting))
 
     async def _sees(self, about: Interaction, account: AccountRef, where: ChannelRef, *, here: bool) -> None:
         await self._tells(about, "place seen", where, known=PlatformFacts(sighting=Sighting(account, here)))

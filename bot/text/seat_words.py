@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from bot.people import Role
-from bot.text import Text, Usual, Words
+from bot.text import Arg, Text, Usual, Words
 
 
 def role_words(role: Role) -> Text:
@@ -43,3 +43,10 @@ def stakeholder_words(name: str) -> Words:
 def capital(name: str) -> str:
     """A name where it begins a line: "Civil society"."""
     return name[:1].upper() + name[1:]
+
+
+def gone_words(group: Arg, *, lost_role: bool) -> Words:
+    """All that somebody who is gone reads of their group."""
+    if lost_role:
+        return Text("You no longer have your role in {group}.", group=group)
+    return Text("You are no longer in the channel of {group}.", group=group)

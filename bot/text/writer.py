@@ -298,6 +298,17 @@ def short(date: ShortDate, reader: Reader) -> str:
     return write(Text("{day}, {time}", day=day, time=time), reader, _PLAIN)
 
 
+def placed(date: ShortDate, reader: Reader) -> str:
+    """With the place whose clock it is, outside chats and in notifications: "Tue 15 Dec, 18:00 in Accra"."""
+    text = short(date, reader)
+    if isinstance(date, Due | Day):
+        return text
+    zone = on_clock(date.at, reader)[1]
+    if zone == "UTC":
+        return f"{text} UTC"
+    return write(Text("{moment} in {place}", moment=text, place=City(zone)), reader, _PLAIN)
+
+
 def city(zone: str, reader: Reader) -> str:
     """The place of a zone, or its offset."""
     if "/" not in zone or catalog.spoken(reader.language) == catalog.SOURCE:

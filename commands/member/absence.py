@@ -139,7 +139,7 @@ def _for_other_groups(call: Call[Session], span: Span, *, back: bool) -> Iterato
         seat = seats.latest(call.tx, mine.id, call.person.id)
         known = seats.away(call.tx, seat.id, call.at) if seat else []
         after = without(known, taken_back(span, call.reader.zone)) if back else united(known, span)
-        is_other = mine.id != call.group.id and mine.stage is not Stage.CLOSED and not mine.pending
+        is_other = mine.id != call.group.id and mine.stage is not Stage.CLOSED and mine.is_present
         if is_other and after != known:
             yield button(Text("Also in {group}", group=mine.name), Away.path, mine.id, **values)
 

@@ -22,6 +22,7 @@ from bot.text.catalog import translate
 from commands.poll import commands
 from commands.poll.asking import charter_limits, mentions
 from commands.poll.asking.budgets import must_have_poll_left
+from commands.poll.asking.listed_answers import listed_answers
 from commands.poll.asking.repeating import begin, next_times
 from commands.poll.asking.validate import Draft, draft
 from commands.poll.commands import CameLate, Expire, Open, Remind, Start, Tell
@@ -37,12 +38,12 @@ from commands.poll.views import card
 from commands.poll.views import everybody as everybody_views
 from commands.poll.views.words import button
 from commands.poll.voting.eligibility import add_substitutes
-from commands.poll.voting.role_counts import at_opening
+from commands.poll.voting.role_counts import places_as_json
 from commands.poll.voting.turnout import enough_from, with_turnout
 from storage import news, outbox
 from storage.db import numbers
 from storage.db.normalize import folded
-from storage.groups import groups, people
+from storage.groups import groups, marks, people
 from storage.news import Notice
 from storage.polls import alternates, charters, looks, parts, polls, repeats, rolls, secret_ballots
 from storage.polls.polls import Asked, Poll
@@ -122,6 +123,8 @@ def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
     must_have_poll_left(call)
     like = known.get("like")
     old = {"question": like.question, "options": "\n".join(like.options)} if isinstance(like, Poll) else {}
+    if not old and not known.get("parts") and (known.get("method") or Method.CHOICE).has_options:
+        old["options"] = "\n".join(listed_answers(known.get("question", "")))
     if isinstance(like, Poll) and like.asks_everybody:
         old["parts"] = _written_parts(call.tx, like)
         text = Field("text", Text("Text"), Input.LONG, value=like.text, most=commands.TEXT)
@@ -216,7 +219,7 @@ def open_now(call: Call[Session], poll: Poll, roll: tuple[RollSize, ...], by: in
     if rules.turnout > roll_total(roll).seats:  # Who sent the others away gets advice only.
         polls.change(tx, poll.id, binding=False)
     values = {"state": State.OPEN.value, "roll": roll_as_json(roll), "opens_at": at, "closes_at": closes_at}
-    values["marks"] = at_opening(tx, group_id)
+    values["marks"] = places_as_json(marks.unmet(tx, group_id) if roll else {})
     polls.change(tx, poll.id, rules=json.dumps(rules.to_json()), **values)
     if roll:
         rolls.freeze(tx, poll.id, group_id, at, closes_at, awaits_invited(at, closes_at))

@@ -94,6 +94,10 @@ class Loopback:
         """The channels that the bot is a member of; None: all."""
         self.granted: set[str] = set()
         """Optional scopes. What needs others is refused."""
+        self.withheld: set[str] = set()
+        """Needed scopes that were not given."""
+        self.outside: set[tuple[str, str]] = set()
+        """Channels, each with a person who is not in it."""
         self.private: set[str] = set()
         """Channels that are. Nobody is told their names."""
         self.pinned: list[str] = []
@@ -158,6 +162,10 @@ class Loopback:
         async with self._changed:
             self._changed.notify_all()
 
+    @property
+    def scopes(self) -> set[str]:
+        return {*SCOPES, *self.granted} - self.withheld
+
     def name_of(self, channel: str) -> str:
         return "privategroup" if channel in self.private else "tea"
 
@@ -205,7 +213,7 @@ class Loopback:
                 return web.json_response({"ok": False, "error": "invalid_auth"})
             self._must_be_granted(method)
             answer = getattr(self, "_" + method.replace(".", "_"))(given)
-            scopes = {"x-oauth-scopes": ",".join(sorted({*SCOPES, *self.granted}))}
+            scopes = {"x-oauth-scopes": ",".join(sorted(self.scopes))}
             return self._failed(fault) if fault else web.json_response({"ok": True, **answer}, headers=scopes)
         except _Refused as refused:
             return web.json_response({"ok": False, "error": str(refused)})
@@ -281,6 +289,25 @@ class Loopback:
         more = str(begin + size) if begin + size < len(everybody) else ""
         return {"members": everybody[begin : begin + size], "response_metadata": {"next_cursor": more}}
 
+    def _conversations_info(self, given: Json) -> Json:
+        is_private = given["channel"] in self.private
+        if ("groups:read" if is_private else "channels:read") not in self.scopes:
+            raise _Refused("missing_scope")
+        if is_private and self.inside is not None and given["channel"] not in self.inside:
+            raise _Refused("channel_not_found")
+        return {"channel": {"id": given["channel"], "is_private": is_private, "context_team_id": TEAM}}
+
+    def _conversations_members(self, given: Json) -> Json:
+        """Slack may give fewer than were asked for."""
+        self._conversations_info(given)
+        members = [user for user in self.people if (given["channel"], user) not in self.outside]
+        begin = int(given.get("cursor") or 0)
+        end = begin + len(members) // 2 + 1
+        return {
+            "members": members[begin:end],
+            "response_metadata": {"next_cursor": str(end) * (end < len(members))},
+        }
+
     def _migration_exchange(self, given: Json) -> Json:
         new = {old: self.new_ids[old] for old in given["users"].split(",") if old in self.new_ids}
         return {"team_id": TEAM, "enterprise_id": "E0ALL", "user_id_map": new, "invalid_user_ids": []}
@@ -309,14 +336,14 @@ class Loopback:
         """By the published reference."""
         known = published.method(method) if published.FOLDER.is_dir() else None
         one_of = set(known["scope"].get("bot") or ()) if known else set()
-        if one_of - _OF_ALL and not one_of & {*SCOPES, *self.granted}:
+        if one_of - _OF_ALL and not one_of & self.scopes:
             raise _Refused("missing_scope")
 
     def tells(self, event: str) -> bool:
         """Whether an app with these scopes hears of such an event."""
         known = published.event(event)["scopes"] if published.FOLDER.is_dir() else ()
         scopes = {scope.replace(".", ":") for scope in known}
-        return not scopes or bool(scopes & {*SCOPES, *self.granted})
+        return not scopes or bool(scopes & self.scopes)
 
     def _chat_postMessage(self, given: Json) -> Json:  # noqa: N802 - as Slack spells it
         channel = str(given["channel"])
