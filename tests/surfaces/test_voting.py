@@ -134,8 +134,10 @@ async def test_meeting_times(world: World) -> None:
     window = world.answer
     assert isinstance(window, Form)
     as_in_book("vote-times", window, change={"Nairobi": "UTC"})
-    none = await ben.fills(window, **{"choice yes": "", "choice maybe": ""})
-    assert none.text.startswith("Your times: none suits you"), "no tick at all is a vote"
+    empty = await ben.fills(window, **{"choice yes": "", "choice maybe": "", "choice none": ""})
+    assert "You chose nothing, so nothing was saved." in empty.text
+    none = await ben.fills(window, **{"choice yes": "", "choice maybe": "", "choice none": "none"})
+    assert none.text.startswith("Your times: none suits you")
     heard = await ben.fills(window, **{"choice yes": "#1=yes", "choice maybe": "#1=maybe | #3=maybe"})
     assert heard.text.startswith("Your times: Wed 9 Dec, 13:00 and Thu 10 Dec, 19:00 maybe")
 

@@ -18,7 +18,7 @@ from commands.poll.rules.ballots import choices, picks, read_with_reason
 from commands.poll.rules.methods import Method
 from commands.poll.rules.options import BadChoice
 from commands.poll.rules.rankings import tiers_of
-from commands.poll.rules.scores import LEVELS, marks_of
+from commands.poll.rules.scores import LEVELS, NONE, marks_of
 from commands.poll.rules.slots import is_unsocial, moment
 from commands.poll.rules.terms import read_rules
 from commands.poll.values import Reasons, Visibility
@@ -31,6 +31,7 @@ from storage.session import Session
 
 _MOST_RADIO: Final = 5
 """Answers that stand below each other; more are a menu."""
+_EMPTY: Final = Text("You chose nothing, so nothing was saved. Choose at least one answer.")
 _PLACES: Final = (
     Text("First choice"),
     Text("Second choice"),
@@ -46,6 +47,8 @@ def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
     if poll is None:
         return replace(form, question=Text("Which poll do you mean?"))
     form = replace(form, kept=(("poll", poll.short),))
+    if call.request.door is Door.FORM and call.request.given.get("choice") == "":
+        form = form.map_fields(lambda each: replace(each, fault=_EMPTY) if each.name == "choice" else each)
     if poll.parts:
         return part_windows.choosing(call, poll, form)
     by_name = {parameters(field.name)[0]: field for field in form.fields}
@@ -213,6 +216,7 @@ def _times(poll: Poll, chosen: str, zone: str) -> tuple[Field, ...]:
     return (
         replace(suits, hint=hint),
         _ticks("choice maybe", Text("Possible, but not ideal"), offered("maybe"), split_list(chosen)),
+        _ticks("choice none", Text("If none is possible"), (Suggestion(NONE, Text("None suits me")),), ()),
     )
 
 
