@@ -5,9 +5,8 @@ from __future__ import annotations
 from collections.abc import Awaitable, Callable, Iterable
 from typing import Any, Final
 
-from discord.http import Route
-
 from adapters.discord.faults import Refused
+from adapters.discord.internals import Route
 from bot.addresses import ROLE, AccountRef, ChannelRef, MessageRef
 from bot.refusals import Hindrance
 

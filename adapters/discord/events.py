@@ -7,10 +7,9 @@ from collections.abc import Awaitable, Callable
 from datetime import datetime
 from typing import Any, Final
 
-from discord.http import Route
-
 from adapters.discord.faults import Refused
-from adapters.discord.requests import VIEW
+from adapters.discord.interaction import VIEW
+from adapters.discord.internals import Route
 from bot.addresses import ChannelRef, MessageRef
 from bot.boundary import View
 from bot.text.plain import plain

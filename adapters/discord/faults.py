@@ -1,21 +1,25 @@
-"""Calls Discord's Web API, and says what an error means."""
+"""Discord's error codes, and what they mean for us."""
 
 from __future__ import annotations
 
-import json
-import mimetypes
-from collections.abc import Mapping
+from collections.abc import Iterator
+from contextlib import contextmanager
 from http import HTTPStatus
 from typing import Any, Final
 
 import aiohttp
 import discord
-from discord.http import Route
 
 from adapters.discord.rate_limit import retry_after
 from bot.refusals import Fate, GatewayError, Hindrance
 from bot.text.short import cut
 
+CUT: Final = (aiohttp.ClientError, OSError)
+"""What a call raises if the connection fails, or takes too long."""
+UNREADABLE: Final = (KeyError, TypeError)
+"""What discord.py raises if a field is missing in Discord's answer. The call itself was done."""
+ANSWERED: Final = 40060
+"""The interaction was answered before."""
 ARCHIVED: Final = 50083
 """The thread is archived."""
 REFUSED: Final = (
@@ -59,48 +63,27 @@ class Refused(GatewayError):
         self.code = code
 
 
-async def ask(
-    client: discord.Client | None,
-    route: Route,
-    body: Any = None,
-    pictures: Mapping[str, bytes] | None = None,
-    **more: Any,
-) -> Any:
-    """`pictures` go along with the body, by their names. Raises GatewayError."""
-    if client is None:
-        raise GatewayError("not connected to Discord", away=True)
-    if pictures:
-        more["form"] = form(body, pictures)
-    elif body is not None:
-        more["json"] = body
+class Unreadable(GatewayError):
+    """Discord did it, and we cannot read what it answered."""
+
+
+@contextmanager
+def translated() -> Iterator[None]:
+    """Around a call of Discord's Web API: raises GatewayError for whatever goes wrong."""
     try:
-        return await client.http.request(route, **more)
+        yield
     except discord.RateLimited as limited:
         raise GatewayError("rate limited", retry_after=limited.retry_after) from limited
     except discord.HTTPException as refused:
         raise _fault(refused) from refused
     except (aiohttp.ClientConnectorError, ConnectionRefusedError) as away:
         raise GatewayError("Discord cannot be reached", away=True) from away
-    except (TimeoutError, aiohttp.ClientError, OSError) as lost:
+    except UNREADABLE as odd:
+        raise Unreadable(f"Discord's answer cannot be read: {odd!r}", fate=Fate.UNKNOWN) from odd
+    except CUT as lost:
         raise GatewayError(
             f"the connection was cut: {type(lost).__name__}", fate=Fate.UNKNOWN, away=True
         ) from lost
-
-
-def form(body: Any, files: Mapping[str, bytes]) -> list[dict[str, Any]]:
-    """A body with its files, by their names, as the fields of a form."""
-    return [
-        {"name": "payload_json", "value": json.dumps(body), "content_type": "application/json"},
-        *(
-            {
-                "name": f"files[{place}]",
-                "value": content,
-                "filename": name,
-                "content_type": mimetypes.guess_type(name)[0],
-            }
-            for place, (name, content) in enumerate(files.items())
-        ),
-    ]
 
 
 def _fault(refused: discord.HTTPException) -> GatewayError:
@@ -109,7 +92,7 @@ def _fault(refused: discord.HTTPException) -> GatewayError:
     message = f"{cut(refused.text, _REASON)} (HTTP {refused.status}, code {refused.code})".strip()
     if refused.status >= 500:
         return GatewayError(message, fate=Fate.UNKNOWN, away=True)
-    if refused.status == 429 or refused.code == _TOO_FAST:
+    if refused.code == _TOO_FAST:
         return GatewayError(message, retry_after=retry_after(refused.response.headers) or _LATER)
     hindrance = _HINDRANCES.get(refused.code)
     # Without a code the answer is not from Discord, but from a server before it.

@@ -5,11 +5,13 @@ from __future__ import annotations
 from collections.abc import Awaitable, Callable, Mapping
 from typing import Any, Final
 
-from discord.http import Route
+import discord
 
 from adapters.discord.faults import Refused
+from adapters.discord.internals import Route
 from adapters.discord.limits import THREAD
 from adapters.discord.markup import PLAIN
+from adapters.discord.rendering import Notice
 from bot.addresses import ChannelRef
 from bot.blocks import Tone, tone_of
 from bot.boundary import View
@@ -44,16 +46,20 @@ class Forums:
         """Whether we know that it is one."""
         return channel in self._known
 
-    async def begin(
-        self, forum: ChannelRef, title: str, message: Mapping[str, Any], *, is_pinned: bool
-    ) -> str:
+    async def begin(self, forum: ChannelRef, title: str, notice: Notice, view: View) -> str:
         """A new post. Returns its id, which is also that of its first message."""
         self._known.add(forum)
+        message = {
+            "content": notice.line,
+            "components": notice.buttons.to_components(),
+            "allowed_mentions": notice.mentions.to_dict(),
+            "flags": discord.MessageFlags(suppress_notifications=view.is_silent).value,
+        }
         made = await self._call(
-            Route("POST", _POSTS, channel_id=forum.channel), {"name": title, "message": dict(message)}
+            Route("POST", _POSTS, channel_id=forum.channel), {"name": title, "message": message}
         )
         post = str(made["id"])
-        if is_pinned:
+        if view.is_pinned:
             await self._change(post, {"flags": _IS_PINNED})
         return post
 

@@ -4,15 +4,15 @@ from __future__ import annotations
 
 import json
 import logging
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator
 from datetime import datetime, timedelta
-from typing import Any, Final
+from typing import Final
 
 import discord
 from cryptography.exceptions import InvalidSignature
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PublicKey
 
-from adapters.discord import answers, requests
+from adapters.discord import internals
 from bot.platforms import HttpRequest, HttpResponse
 from bot.ports import Clock, Finding
 
@@ -26,11 +26,12 @@ _PAGE: Final = "on the page General Information of your application"
 
 
 class Endpoint:
-    """The answer for the person follows through Discord's Web API."""
+    """Each interaction goes on to `on_interaction`. Its answer follows through Discord's Web API."""
 
-    def __init__(self, public_key: str, receive: Callable[[Mapping[str, Any]], None], clock: Clock) -> None:
+    def __init__(self, public_key: str, client: Callable[[], discord.Client | None], clock: Clock) -> None:
+        """`client` gives the one that is logged in."""
         self._key = Ed25519PublicKey.from_public_bytes(bytes.fromhex(public_key))
-        self._receive = receive
+        self._client = client
         self._clock = clock
 
     async def serve(self, arrived: HttpRequest) -> HttpResponse:
@@ -46,9 +47,12 @@ class Endpoint:
         except (ValueError, KeyError, TypeError, RecursionError):
             log.warning("not an interaction", extra={"action": "odd_interaction"})
             return HttpResponse(400)
-        if kind == requests.PING:
-            return HttpResponse(200, json.dumps({"type": answers.PONG}).encode(), "application/json")
-        self._receive(payload)
+        if kind == discord.InteractionType.ping.value:
+            pong = {"type": discord.InteractionResponseType.pong.value}
+            return HttpResponse(200, json.dumps(pong).encode(), "application/json")
+        if (client := self._client()) is None:
+            return HttpResponse(503)
+        internals.hear_interaction(client, payload)
         return HttpResponse(202)
 
     def _wrong(self, arrived: HttpRequest) -> str:

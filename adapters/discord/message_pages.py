@@ -52,12 +52,13 @@ def mark(nonce: str, page: int, of: int) -> int:
 
 
 def marked(messages: Iterable[Any]) -> Mapping[int, str]:
-    """Ids of messages by their marks."""
+    """Ids of messages by their marks. A card has it on its frame, and the line before it on its first button."""
     return {
         int(each.get("id") or 0): str(message["id"])
         for message in messages
-        for each in message.get("components", ())
-        if isinstance(each, dict)
+        for outer in message.get("components", ())
+        if isinstance(outer, dict)
+        for each in (outer, *outer.get("components", ())[:1])
     }
 
 

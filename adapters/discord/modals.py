@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from functools import partial
-from typing import Any, Final
+from typing import Any, Final, TypeVar
+
+import discord
+from discord import ui
 
 from adapters.discord.hints import UNTOLD, Hints
 from adapters.discord.limits import (
@@ -29,28 +32,31 @@ from bot.text.writer import short, write
 
 MARK: Final = "form~"
 """The custom id of a modal begins so. The key of its draft follows, so a restart loses nothing."""
-TEXT_DISPLAY, LABEL = 10, 18
-SELECT, TEXT_INPUT, USERS, ROLES, RADIO, TICKS = 3, 4, 5, 6, 21, 22
-_MENTIONS: Final = {USERS: "<@{}>", ROLES: "<@&{}>"}
+_MENTIONS: Final = {
+    discord.ComponentType.user_select.value: "<@{}>",
+    discord.ComponentType.role_select.value: "<@&{}>",
+}
+_Option = TypeVar("_Option")
 
 _ANY_DATE: Final = Text("Such as friday 15:00, or in 3 days.")
 
 
-def modal(form: Form, hints: Hints = UNTOLD) -> dict[str, Any]:
-    """The body of a modal. Its button has Discord's own text."""
+def modal(form: Form, hints: Hints = UNTOLD) -> ui.Modal:
+    """Its button has Discord's own text."""
     custom_id = MARK + form.draft
     assert len(custom_id) <= CUSTOM_ID
     shown = _shown(form.fields)[:MODAL_FIELDS]
     text = _text_above(form, shown, hints) if len(shown) < MODAL_FIELDS else ""
     labels = told_apart([field.label for field in shown], partial(_label, reader=form.reader))
-    return {
-        "custom_id": custom_id,
-        "title": cut(_line(form.question or form.title, form.reader), MODAL_TITLE),
-        "components": [
-            *([{"type": TEXT_DISPLAY, "content": text}] if text else ()),
-            *(_field(field, label, form.reader) for field, label in zip(shown, labels, strict=True)),
-        ],
-    }
+    made = ui.Modal(
+        title=cut(_line(form.question or form.title, form.reader), MODAL_TITLE), custom_id=custom_id
+    )
+    if text:
+        made.add_item(ui.TextDisplay(text))
+    for field, label in zip(shown, labels, strict=True):
+        made.add_item(_field(field, label, form.reader))
+    made.stop()  # Else discord.py would keep it in memory, and wait for it.
+    return made
 
 
 def _text_above(form: Form, shown: Sequence[Field], hints: Hints) -> str:
@@ -90,55 +96,53 @@ def _label(words: Words, reader: Reader) -> str:
     return cut(label[:1].upper() + label[1:], FIELD_LABEL)
 
 
-def _field(field: Field, label: str, reader: Reader) -> dict[str, Any]:
+def _field(field: Field, label: str, reader: Reader) -> ui.Label[Any]:
     hint = field.fault or field.hint or (_ANY_DATE if field.input in (Input.DATE, Input.DAY) else None)
-    return {
-        "type": LABEL,
-        "label": label,
-        **({"description": cut(_line(hint, reader), FIELD_ABOUT)} if hint else {}),
-        "component": {"custom_id": field.name, "required": field.required, **_component(field, reader)},
-    }
+    about = cut(_line(hint, reader), FIELD_ABOUT) if hint else None
+    return ui.Label(text=label, description=about, component=_component(field, reader))
 
 
-def _component(field: Field, reader: Reader) -> dict[str, Any]:
-    several = field.input in (Input.SEVERAL, Input.TICKS)
-    picked = (field.value, *(split_list(field.value) if several else ()))
-    options = [
-        {
-            "label": in_one_line(choice.label, reader, CHOICE),
-            "value": choice.value,
-            **({"description": in_one_line(choice.about, reader, CHOICE)} if choice.about else {}),
-            "default": choice.value in picked,
-        }
-        for choice in field.choices[:CHOICES]
-    ]
-    least = {"min_values": int(field.required)}
+def _component(field: Field, reader: Reader) -> ui.Item[Any]:
+    picked = (field.value, *(split_list(field.value) if field.input in (Input.SEVERAL, Input.TICKS) else ()))
+    choices = field.choices[:CHOICES]
+
+    def options(kind: Callable[..., _Option]) -> list[_Option]:
+        return [
+            kind(
+                label=in_one_line(choice.label, reader, CHOICE),
+                value=choice.value,
+                description=in_one_line(choice.about, reader, CHOICE) if choice.about else None,
+                default=choice.value in picked,
+            )
+            for choice in choices
+        ]
+
+    named: dict[str, Any] = {"custom_id": field.name, "required": field.required}
+    several: dict[str, Any] = {**named, "min_values": int(field.required)}
     users = [account.user for account in field.accounts if account.platform == PLATFORM]
     match field.input:
         case Input.MENU:
-            return {"type": SELECT, "options": options, **least, "max_values": 1}
+            return ui.Select(**several, options=options(discord.SelectOption))
         case Input.SEVERAL:
-            return {"type": SELECT, "options": options, **least, "max_values": len(options)}
+            return ui.Select(**several, options=options(discord.SelectOption), max_values=len(choices))
         case Input.ROLES:
-            return {"type": ROLES, **least, "max_values": CHOICES}
+            return ui.RoleSelect(**several, max_values=CHOICES)
         case Input.RADIO:
-            return {"type": RADIO, "options": options}
+            return ui.RadioGroup(**named, options=options(discord.RadioGroupOption))
         case Input.TICKS:
-            return {"type": TICKS, "options": options, **least, "max_values": len(options)}
+            return ui.CheckboxGroup(
+                **several, options=options(discord.CheckboxGroupOption), max_values=len(choices)
+            )
         case Input.PERSON | Input.PEOPLE if users or not field.value:
             most = CHOICES if field.input is Input.PEOPLE else 1
-            named = {"default_values": [{"id": user, "type": "user"} for user in users]} if users else {}
-            return {"type": USERS, **least, "max_values": most, **named}
+            return ui.UserSelect(
+                **several, max_values=most, default_values=[discord.Object(each) for each in users]
+            )
         case _:
             most = min(field.most, FIELD_TEXT)
             value = _date(field, reader) if field.at is not None else field.value[:most]
-            given = {"value": value} if value else {}
-            return {
-                "type": TEXT_INPUT,
-                "style": 2 if field.input is Input.LONG else 1,
-                "max_length": most,
-                **given,
-            }
+            style = discord.TextStyle.paragraph if field.input is Input.LONG else discord.TextStyle.short
+            return ui.TextInput(**named, style=style, max_length=most, default=value or None)
 
 
 def _date(field: Field, reader: Reader) -> str:

@@ -11,12 +11,13 @@ from dataclasses import replace
 from datetime import UTC, datetime
 from typing import Any, Final
 
-import aiohttp
 import discord
-from discord.http import Route
 
+from adapters.discord import internals
+from adapters.discord.faults import CUT, UNREADABLE
+from adapters.discord.interaction import name_of
+from adapters.discord.internals import Route
 from adapters.discord.markup import PLATFORM
-from adapters.discord.requests import IN_POSTS, name_of
 from bot.addresses import AccountRef
 from bot.boundary import Request, UnreadReason, UserGroup, handle, mention
 from bot.frozen import frozen
@@ -36,6 +37,7 @@ _EMOJI: Final = re.compile(r"<a?(:\w{1,32}:)[0-9]{1,20}>")
 _TIME: Final = re.compile(r"<t:(-?[0-9]{1,12})(?::[A-Za-z])?>")
 """A moment, as people copy it from the generators of such marks."""
 _COMMAND: Final = re.compile(r"<(/[^<>:]{1,100}):[0-9]{1,20}>")
+_FAULTS: Final = (discord.DiscordException, *CUT, *UNREADABLE)
 Mentioned = tuple[str, str]
 """The sign of a mention, and the id."""
 
@@ -92,14 +94,13 @@ class Names:
                     word.startswith("@") and word not in roles and word not in known.mentions
                     for word in typed
                 ):
-                    for role in await client.http.get_roles(int(guild)):
-                        word = handle(_called(role))
-                        if word in typed and role["id"] != guild:
-                            roles[word] = UserGroup(
-                                name=word, unread=UnreadReason.NEVER, mark=str(role["id"])
-                            )
-                people = await count(client, guild) if roles else {}
-        except (discord.DiscordException, aiohttp.ClientError, TimeoutError, OSError) as away:
+                    for role in await _roles(client, guild):
+                        word = handle(clean(role.name))
+                        if word in typed and not role.is_default():
+                            roles[word] = UserGroup(name=word, unread=UnreadReason.NEVER, mark=str(role.id))
+                counts = await (await _guild(client, guild)).role_member_counts() if roles else {}
+                people = {str(role.id): count for role, count in counts.items()}
+        except _FAULTS as away:
             log.warning("roles not counted: %s", type(away).__name__, extra={"action": "roles_unknown"})
             people = {}
         counted = {word: replace(role, people=people.get(role.mark, 0)) for word, role in roles.items()}
@@ -111,10 +112,10 @@ class Names:
             return False
         try:
             async with asyncio.timeout(WITHIN):
-                roles: Any = await self.client.http.get_roles(int(guild))
-        except (discord.DiscordException, aiohttp.ClientError, TimeoutError, OSError):
+                roles = await _roles(self.client, guild)
+        except _FAULTS:
             return True  # Then people see that there is none.
-        return any(role["id"] != guild and not role.get("managed") for role in roles)
+        return any(not role.is_default() and not role.managed for role in roles)
 
     async def called(self, request: Request, typed: Sequence[str]) -> Request:
         """Finds people by names that were typed without a mention. A name counts if it fits only one person.
@@ -131,8 +132,8 @@ class Names:
             try:
                 async with asyncio.timeout(WITHIN):
                     params = {"query": name.removeprefix("@"), "limit": 10}
-                    answer: Any = await client.http.request(route, params=params)
-            except (discord.DiscordException, aiohttp.ClientError, TimeoutError, OSError) as away:
+                    answer: Any = await internals.request(client, route, params=params)
+            except _FAULTS as away:
                 log.warning("a name not found: %s", type(away).__name__, extra={"action": "names_unknown"})
                 break
             members = [each for each in answer if not each["user"].get("bot")]
@@ -161,18 +162,19 @@ class Names:
         try:
             match sign:
                 case "#":
-                    channel: Any = await client.http.get_channel(int(number))
-                    named = _Named(_called(channel), takes_posts=channel.get("type") in IN_POSTS)
+                    channel = client.get_channel(int(number)) or await client.fetch_channel(int(number))
+                    name = clean(getattr(channel, "name", None) or "")
+                    named = _Named(name, takes_posts=isinstance(channel, discord.ForumChannel))
                 case "@&":
-                    roles: Any = await client.http.get_roles(int(guild)) if guild else ()
-                    named = _Named(next((_called(role) for role in roles if role["id"] == number), ""))
+                    roles = await _roles(client, guild) if guild else ()
+                    named = _Named(next((clean(role.name) for role in roles if role.id == int(number)), ""))
                 case _ if guild:
-                    member: Any = await client.http.get_member(int(guild), int(number))
-                    named = _Named(name_of(member, member["user"]), bool(member["user"].get("bot")))
+                    member = await (await _guild(client, guild)).fetch_member(int(number))
+                    named = _Named(clean(member.display_name), member.bot)
                 case _:
-                    user: Any = await client.http.get_user(int(number))
-                    named = _Named(name_of({}, user), bool(user.get("bot")))
-        except (discord.DiscordException, aiohttp.ClientError, OSError) as away:
+                    user = await client.fetch_user(int(number))
+                    named = _Named(clean(user.display_name), user.bot)
+        except _FAULTS as away:
             log.warning("a name not known: %s", type(away).__name__, extra={"action": "names_unknown"})
             return
         if len(self._known) >= REMEMBERED:
@@ -180,11 +182,15 @@ class Names:
         self._known[guild, each] = named
 
 
-async def count(client: discord.Client, guild: str) -> Mapping[str, int]:
-    """How many people have each role. It needs no list of members."""
-    route = Route("GET", "/guilds/{guild_id}/roles/member-counts", guild_id=guild)
-    people: Mapping[str, int] = await client.http.request(route)
-    return people
+async def _guild(client: discord.Client, guild: str) -> discord.Guild:
+    """Over HTTP, discord.py knows no server."""
+    return client.get_guild(int(guild)) or await client.fetch_guild(int(guild), with_counts=False)
+
+
+async def _roles(client: discord.Client, guild: str) -> Sequence[discord.Role]:
+    """Each server has at least one. Right after the start, discord.py may not know them yet."""
+    server = await _guild(client, guild)
+    return server.roles or await server.fetch_roles()
 
 
 def _called(thing: Mapping[str, Any]) -> str:

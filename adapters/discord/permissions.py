@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Mapping, Sequence
-from typing import Any, Final
+from typing import Final
 
 import aiohttp
 import discord
 
-from adapters.discord.requests import IN_POSTS, NEEDED, VIEW
+from adapters.discord.interaction import NEEDED, VIEW
 from bot.addresses import ChannelRef
 from bot.ports import Finding
 
@@ -80,17 +80,19 @@ async def _at(
 ) -> Sequence[Finding]:
     place, post = known.get(home.channel), None
     if place is None and (post := await _thread(client, home.channel)) is not None:
-        place = known.get(str(post["parent_id"]))
+        place = known.get(str(post.parent_id))
     if place is None:
         about = f"Discord's channel {home.channel} in “{us.guild.name}”"
         gone = "Type /group home in another channel of the server, so that the group has one."
         return [Finding(about, "it is no longer there", gone)]
-    about = f"Discord's #{post['name'] if post else place.name} in “{us.guild.name}”"
-    if post is not None and post["thread_metadata"]["locked"]:
+    about = f"Discord's #{(post or place).name} in “{us.guild.name}”"
+    if post is not None and post.locked:
         return [Finding(about, "this post is locked, and nothing can be posted there", "Unlock it.")]
     may = place.permissions_for(us).value
     needed, better = (NEEDED, _BETTER) if post is None else (_NEEDED_IN_POSTS, _BETTER_IN_POSTS)
-    if place.type.value in IN_POSTS and post is None:  # The group begins posts, and writes in them.
+    if (
+        isinstance(place, discord.ForumChannel) and post is None
+    ):  # The group begins posts, and writes in them.
         needed, better = NEEDED | _NEEDED_IN_POSTS, _BETTER_IN_POSTS
     if lacking := [name for one, name in needed.items() if not may & one]:
         allow = f"In the permissions of this channel, allow Convenor: {', '.join(lacking)}."
@@ -98,9 +100,10 @@ async def _at(
     return [Finding(about, note) for one, note in better.items() if not may & one]
 
 
-async def _thread(client: discord.Client, channel: str) -> Mapping[str, Any] | None:
+async def _thread(client: discord.Client, channel: str) -> discord.Thread | None:
     """A post in a forum. Servers do not list them with their channels. None: there is none."""
     try:
-        return await client.http.get_channel(int(channel))
+        found = await client.fetch_channel(int(channel))
     except (discord.NotFound, discord.Forbidden):
         return None
+    return found if isinstance(found, discord.Thread) else None

@@ -11,7 +11,9 @@ from collections.abc import Iterator, Sequence
 from datetime import UTC, datetime
 from typing import Any
 
-from adapters.discord.rendering import ACTION_ROW, CONTAINER, TEXT_DISPLAY, rendered
+from discord import ComponentType
+
+from adapters.discord.rendering import rendered
 from docs.pictures.make import START, staged, with_a_card
 from docs.pictures.sheet import DISCORD, Sheet, Style, Words, written
 
@@ -32,8 +34,7 @@ async def _shown() -> Sequence[Json]:
     """The components of a card on which somebody voted."""
     async with staged() as stage:
         view = await with_a_card(stage)
-        (page,) = rendered(view.blocks, view.reader, card=True).pages
-        return page
+        return rendered(view.blocks, view.reader, card=True).view().to_components()
 
 
 def _drawn(title: str, components: Sequence[Json]) -> str:
@@ -44,10 +45,10 @@ def _drawn(title: str, components: Sequence[Json]) -> str:
 
 def _draw(components: Sequence[Json], sheet: Sheet) -> None:
     for component in components:
-        match component["type"]:
-            case kind if kind == CONTAINER:
+        match ComponentType(component["type"]):
+            case ComponentType.container:
                 _draw(component["components"], sheet)
-            case kind if kind == TEXT_DISPLAY:
+            case ComponentType.text_display:
                 for line in component["content"].split("\n"):
                     words = list(_words(line.removeprefix("### ")))
                     if line.startswith("-# "):
@@ -57,7 +58,7 @@ def _draw(components: Sequence[Json], sheet: Sheet) -> None:
                     elif line:
                         sheet.line(words)
                 sheet.gap(6)
-            case kind if kind == ACTION_ROW:
+            case ComponentType.action_row:
                 sheet.buttons([button["label"] for button in component["components"]])
             case other:
                 raise ValueError(f"nobody draws {other}")

@@ -34,6 +34,7 @@ from bot.frozen import frozen
 from bot.text import At, Bold, Day, Due, Link, Text, When, verbatim
 from bot.text.plain import plain
 from tests.adapters.discord import contract
+from tests.adapters.discord.fits import body_of
 from tests.adapters.slack import fits, published
 
 NOW = datetime(2026, 12, 1, 9, 0, tzinfo=UTC)
@@ -226,7 +227,7 @@ def test_on_slack(shown: Shown) -> None:
 
 @each
 def test_on_discord(shown: Shown) -> None:
-    payload = posted(View(shown.blocks, READER, "n1"), 1).payload()
+    payload = body_of(posted(View(shown.blocks, READER, "n1"), 1).view())
     (frame,) = payload["components"]
     assert "\n".join(map(discord, frame["components"])) == shown.discord
     if contract.FOLDER.exists():

@@ -37,7 +37,7 @@ def select(*labels: str, most: int = 1, values: tuple[str, ...] = ()) -> Select:
 
 
 def components(*blocks: Block) -> list[dict[str, Any]]:
-    (page,) = rendered(blocks, ENGLISH).pages
+    page = rendered(blocks, ENGLISH).view().to_components()
     return [inner for row in page if row["type"] == 1 for inner in row["components"]]
 
 

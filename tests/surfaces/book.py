@@ -241,10 +241,16 @@ def _input(field: Field, line: Callable[[Words], str]) -> str:
 def payloads(shown: Sequence[Block] | Reply | View | Form) -> dict[str, list[str]]:
     """All texts that people read in the message, by platform."""
     if isinstance(shown, Form):
-        return {"slack": _texts(form_view(shown, Origin("slack:T1/C1"))), "discord": _texts(modal(shown))}
+        return {
+            "slack": _texts(form_view(shown, Origin("slack:T1/C1"))),
+            "discord": _texts(modal(shown).to_dict()),
+        }
     blocks, reader = _parts(shown)
     view = View(tuple(blocks), reader, "n")
-    return {"slack": _texts(render(blocks, reader).blocks), "discord": _texts(posted(view, 1).pages[0])}
+    return {
+        "slack": _texts(render(blocks, reader).blocks),
+        "discord": _texts(posted(view, 1).view().to_components()),
+    }
 
 
 _READ = ("text", "content", "label", "placeholder", "description", "title")

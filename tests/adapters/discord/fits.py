@@ -5,6 +5,9 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 from functools import lru_cache
+from typing import Any
+
+import discord
 
 from adapters.discord.answers import message, one_page
 from adapters.discord.hints import UNTOLD
@@ -15,6 +18,12 @@ from bot.blocks import Block
 from bot.boundary import Form, Reader, Reply, View
 from tests.adapters.discord import allowed
 from tests.adapters.slack.fits import STORY_LANGUAGES
+
+
+def body_of(view: discord.ui.LayoutView, mentions: discord.AllowedMentions | None = None) -> dict[str, Any]:
+    """The message that discord.py makes of it."""
+    pinged = (mentions or discord.AllowedMentions.none()).to_dict()
+    return {"flags": 1 << 15, "components": view.to_components(), "allowed_mentions": pinged}
 
 
 def check_discord(
@@ -35,17 +44,17 @@ def _check(blocks: tuple[Block, ...], reader: Reader) -> None:
         fault
         for each in shown
         for page in range(len(each.pages))
-        for fault in allowed.message(each.payload(page))
+        for fault in allowed.message(body_of(each.view(page), each.mentions))
     ]
     reply = Reply(blocks, reader=reader)
     shown_whole, fits = message(reply, UNTOLD)
-    faults += allowed.message(shown_whole)
+    faults += allowed.message(body_of(shown_whole))
     for page in () if fits else range(1, MOST_PAGES):
-        faults += allowed.message(one_page(reply, "d" * 22, page, UNTOLD))
+        faults += allowed.message(body_of(one_page(reply, "d" * 22, page, UNTOLD)))
     assert not faults, faults
 
 
 def check_discord_form(form: Form) -> None:
     for language in STORY_LANGUAGES:
-        faults = allowed.modal(modal(replace(form, reader=Reader(language))))
+        faults = allowed.modal(modal(replace(form, reader=Reader(language))).to_dict())
         assert not faults, faults

@@ -10,6 +10,7 @@ from tests.adapters.discord import payloads
 from tests.adapters.discord.double import Discord
 
 _TYPES = {bool: 5, int: 4, str: 3}
+_PRIVATE = 1 << 6
 
 
 @dataclass(slots=True)
@@ -62,6 +63,10 @@ def _all(components: Any) -> list[dict[str, Any]]:
         flat.append(each)
         flat += _all(each.get("components", ()))
     return flat
+
+
+def _edited(before: dict[str, Any], edit: dict[str, Any]) -> dict[str, Any]:
+    return {**edit, "flags": edit.get("flags", 0) | (before.get("flags", 0) & _PRIVATE)}
 
 
 def _initial_value(field: dict[str, Any]) -> str:
@@ -189,10 +194,12 @@ class Somebody:
         return await self.hears(payload, await self.discord.interact(payload, schema))
 
     async def hears(self, payload: dict[str, Any], answer: dict[str, Any]) -> Heard:
-        """The answer, also where the bot first says that it comes later."""
+        """The answer, also where the bot first says that it comes later. An edit leaves a private message private."""
         if answer["type"] == 5:
             token = payload["token"]
             await self.discord.until(lambda: bool(self.discord.followed.get(token)))
             first, *others = self.discord.followed[token]
-            return Heard({"type": 4, "data": first}, others)
+            return Heard({"type": 4, "data": _edited(answer["data"], first)}, others)
+        if answer["type"] == 7:
+            return Heard({**answer, "data": _edited(payload["message"], answer["data"])})
         return Heard(answer)

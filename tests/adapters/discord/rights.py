@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import Final
 
+from adapters.discord.interaction import SEND, VIEW
 from adapters.discord.permissions import HISTORY, IN_THREADS, THREADS
-from adapters.discord.requests import SEND, VIEW
 from tests.adapters.discord.threads import DENIED, Answer
 
 __all__ = ["DENIED", "EVENTS", "GIVE", "NEEDED", "PIN", "refused"]

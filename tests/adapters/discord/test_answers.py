@@ -162,7 +162,23 @@ async def test_an_answer_that_discord_refuses_is_said_otherwise(town: Town, capl
     town.discord.faults.append(Fault("/interactions", 400, body=refused))
     heard = await ana.uses("inbox")
     assert "Something went wrong" in heard.text
-    assert "Invalid Form Body" in caplog.text
+    assert f"Discord refuses an answer: Invalid Form Body, reference {heard.text[-6:]}" in caplog.text
+
+
+async def test_an_answer_that_is_under_way_is_finished_when_we_stop(town: Town, ana: Somebody) -> None:
+    await town.stops()
+    await town.starts(patience=0)
+    other = sqlite3.connect(town.folder / "town.db", isolation_level=None)
+    other.execute("BEGIN IMMEDIATE")
+    asked = len(town.discord.requests)
+    adding = asyncio.create_task(ana.uses("action", text="Wash the cups"))
+    await town.discord.until(lambda: any("/callback" in each.path for each in town.discord.requests[asked:]))
+    stopping = asyncio.create_task(town.stops())
+    await town.discord.until(lambda: not town.discord.lines)
+    other.execute("ROLLBACK")
+    other.close()
+    assert "Added:" in (await adding).text
+    await stopping
 
 
 async def test_an_answer_whose_line_was_cut_is_given_again(town: Town, caplog: Any) -> None:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from adapters.discord.requests import VIEW
+from adapters.discord.interaction import VIEW
 from tests.adapters.discord import payloads, rights
 from tests.adapters.discord.people import Somebody
 from tests.adapters.discord.town import Town

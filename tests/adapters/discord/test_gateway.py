@@ -59,7 +59,7 @@ async def wire(monkeypatch: pytest.MonkeyPatch) -> AsyncIterator[Wire]:
     monkeypatch.setattr(Route, "BASE", f"{double.base}/api/v10")
     clock = VirtualClock(NOW)
     gateway = DiscordGateway(clock)
-    async with Client(lambda payload: None) as client:
+    async with Client() as client:
         await client.login(double.token)
         gateway.client = client
         yield Wire(double, clock, gateway)
@@ -118,7 +118,7 @@ async def test_phones_show_a_line_of_its_own(wire: Wire) -> None:
     line = "Send the [follow-up] (https://a.example)? Vote by Tue 1 Dec, 09:00. <@700000000000000001>"
     assert created["content"] == line
     assert [button["label"] for row in created["components"] for button in row["components"]] == ["Yes"]
-    assert created["allowed_mentions"]["users"] == ["700000000000000001"]
+    assert created["allowed_mentions"]["users"] == [700000000000000001]
     assert (edited["content"], edited["flags"]) == (None, 1 << 15)
     (message,) = wire.discord.messages.values()
     assert text_of(message) == "### Send the follow-up?\n<@700000000000000001> asked."
@@ -130,8 +130,9 @@ async def test_a_post_can_answer_another_one(wire: Wire) -> None:
     await wire.gateway.post(HOME, answer)
     created = wire.discord.requests[-2].body
     # Where the card was deleted, the post stands alone.
-    assert created["message_reference"] == {"message_id": card.message, "fail_if_not_exists": False}
-    assert created["allowed_mentions"] == {"parse": [], "users": [], "replied_user": False}
+    reference = created["message_reference"]
+    assert (str(reference["message_id"]), reference["fail_if_not_exists"]) == (card.message, False)
+    assert created["allowed_mentions"] == {"parse": [], "users": [], "roles": []}, "nor is its author pinged"
 
 
 async def test_what_never_arrived_is_not_found(wire: Wire) -> None:
@@ -176,6 +177,16 @@ async def test_a_failure_of_the_search_is_tried_again(wire: Wire) -> None:
     with pytest.raises(GatewayError):
         await wire.gateway.find(HOME, NONCE, NOW)
     assert await wire.gateway.find(HOME, NONCE, NOW) is None
+
+
+async def test_an_answer_that_cannot_be_read_leaves_a_post_in_doubt_and_an_edit_done(wire: Wire) -> None:
+    posted = await wire.gateway.post(HOME, view())
+    wire.lies("PATCH", 200)
+    assert await wire.gateway.edit(posted, view()) == posted
+    wire.lies("POST", 200)
+    with pytest.raises(GatewayError) as odd:
+        await wire.gateway.post(HOME, view(nonce="b" * 24))
+    assert odd.value.fate is Fate.UNKNOWN
 
 
 async def test_an_edit_of_what_is_gone_is_given_up(wire: Wire) -> None:
@@ -343,4 +354,4 @@ async def test_a_new_card_rings_for_roles(wire: Wire) -> None:
     await wire.gateway.post(HOME, replace(view(), rings=("5",)))
     first = next(each.body for each in wire.discord.requests if each.path.endswith("/messages"))
     assert first["content"] == "<@&5> Tea at four."
-    assert first["allowed_mentions"] == {"parse": [], "users": [], "roles": ["5"]}
+    assert first["allowed_mentions"] == {"parse": [], "users": [], "roles": [5]}

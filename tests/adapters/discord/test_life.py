@@ -6,7 +6,7 @@ import asyncio
 import re
 from typing import Any
 
-from adapters.discord.requests import SEND
+from adapters.discord.interaction import SEND
 from tests.adapters.discord import payloads
 from tests.adapters.discord.double import Fault
 from tests.adapters.discord.people import Somebody, buttons, text_of
@@ -93,7 +93,7 @@ async def test_what_could_not_be_posted_comes_as_soon_as_we_may_write(town: Town
         await town.settles()
         discord.may = allowed
         if number == 1:
-            await discord.send_event("GUILD_ROLE_UPDATE", {"guild_id": payloads.GUILD, "role": {}})
+            await discord.changes_role("5")
         else:
             await ana.uses("inbox")
         await stand(number)

@@ -97,8 +97,8 @@ def test_nothing_typed_pings_wherever_it_stands(typed: str, before: str) -> None
     told = rendered(blocks, _ENGLISH)
     assert told.pings == ()
     for page in range(len(told.pages)):
-        assert told.payload(page)["allowed_mentions"] == {"parse": [], "users": []}
-        for part in told.pages[page]:
+        assert told.mentions.to_dict() == {"parse": [], "users": [], "roles": []}
+        for part in told.view(page).to_components():
             assert not re.search(r"(?<!\\)<(@|#|t:|/)", part["content"])
 
 
@@ -106,8 +106,8 @@ def test_who_is_meant_is_reached_and_nobody_else() -> None:
     ana, ben = AccountRef("discord", "", "700000000000000001"), AccountRef("slack", "T1", "U<@1>")
     blocks = (Paragraph(Text("{who} and {other}: {said}", who=ana, other=ben, said="<@700000000000000002>")),)
     told = rendered(blocks, _ENGLISH)
-    assert told.payload()["allowed_mentions"] == {"parse": [], "users": ["700000000000000001"]}
-    content = told.pages[0][0]["content"]
+    assert told.mentions.to_dict() == {"parse": [], "users": [700000000000000001], "roles": []}
+    content = told.view().to_components()[0]["content"]
     assert content.count("<@7") == 1
     assert "<@1>" not in content
 
@@ -115,15 +115,12 @@ def test_who_is_meant_is_reached_and_nobody_else() -> None:
 @pytest.mark.parametrize("marks", ["\\" * 3999 + "*" * 20, "*" * 5000, "a" * 3999 + "*b"])
 def test_a_long_text_is_not_cut_within_an_escape(marks: str) -> None:
     pages = rendered((Paragraph(verbatim(marks)),), _ENGLISH).pages
-    assert "".join(shown(part["content"]) for page in pages for part in page) == marks
+    assert "".join(shown(str(part)) for page in pages for part in page.parts) == marks
 
 
 def test_an_id_without_characters_is_nothing() -> None:
     assert DiscordMarkup().code("") == ""
-    assert (
-        rendered((Paragraph(Text("See {id}", id=Code("P-1"))),), _ENGLISH).pages[0][0]["content"]
-        == "See `P-1`"
-    )
+    assert rendered((Paragraph(Text("See {id}", id=Code("P-1"))),), _ENGLISH).pages[0].parts[0] == "See `P-1`"
 
 
 def test_a_channel_can_be_followed_on_its_own_platform() -> None:
@@ -148,6 +145,6 @@ def test_a_button_leads_to_a_message_and_a_text_to_copy_is_code() -> None:
     to = MessageRef(ChannelRef("discord", "10", "20"), "30")
     blocks = Quote(Text("P-1: *adopted*"), copied=True), Buttons((link(Text("Discuss"), to),))
     check_discord(blocks, _ENGLISH)
-    text, row = rendered(blocks, _ENGLISH).pages[0]
+    text, row = rendered(blocks, _ENGLISH).view().to_components()
     assert text["content"] == "```\nP-1: *adopted*\n```"
     assert row["components"][0]["url"] == "https://discord.com/channels/10/20/30"

@@ -16,17 +16,22 @@ from tests.adapters.discord.contract import faults, needs_contract
 
 QUESTION = Field("question", Text("question"), required=True, hint=Text("what is asked"))
 FORM = Form("poll open", Text("New poll"), (QUESTION,), "a" * 22, reader=Reader("en"))
+_ASSUMED = (("label", None), ("disabled", False))
 
 
 def above(form: Form) -> str:
     """What stands above the fields."""
-    body = modal(form)
+    body = modal(form).to_dict()
     assert allowed.modal(body) == []
     return "\n".join(each["content"] for each in body["components"] if each["type"] == 10)
 
 
 def fields(form: Form) -> dict[str, Any]:
-    return {each["component"]["custom_id"]: each for each in modal(form)["components"] if each["type"] == 18}
+    return {
+        each["component"]["custom_id"]: each
+        for each in modal(form).to_dict()["components"]
+        if each["type"] == 18
+    }
 
 
 def test_a_form_alone_has_nothing_above() -> None:
@@ -42,7 +47,10 @@ def test_fields_with_long_labels_that_differ_at_their_end_are_numbered() -> None
 
 def test_each_sort_of_field_has_its_component_filled_in() -> None:
     texts, choices = windows.forms("discord")
-    assert (modal(texts)["title"], modal(choices)["title"]) == ("New poll", "Which days suit you?")
+    assert (modal(texts).to_dict()["title"], modal(choices).to_dict()["title"]) == (
+        "New poll",
+        "Which days suit you?",
+    )
     shown = fields(texts)
     assert (shown["question"]["label"], shown["question"]["description"]) == ("Question", "In a few words.")
     assert "description" not in shown["answers"]
@@ -74,13 +82,17 @@ def test_each_sort_of_field_has_its_component_filled_in() -> None:
 
 def components(form: Form) -> dict[str, Any]:
     return {
-        name: {key: value for key, value in each["component"].items() if key != "custom_id"}
+        name: {
+            key: value
+            for key, value in each["component"].items()
+            if key != "custom_id" and (key, value) not in _ASSUMED
+        }
         for name, each in fields(form).items()
     }
 
 
-def user(number: str) -> dict[str, str]:
-    return {"id": number, "type": "user"}
+def user(number: str) -> dict[str, Any]:
+    return {"id": int(number), "type": "user"}
 
 
 def days(*chosen: str) -> list[dict[str, Any]]:
@@ -128,7 +140,7 @@ def test_the_fullest_form_is_taken() -> None:
         *windows.forms("discord"),
         *windows.forms("slack"),
     ):
-        body = modal(form)
+        body = modal(form).to_dict()
         assert allowed.modal(body) == []
         assert faults("POST", "/interactions/1/t/callback", {"type": 9, "data": body}) == []
 

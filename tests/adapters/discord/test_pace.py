@@ -76,7 +76,7 @@ async def client(monkeypatch: pytest.MonkeyPatch) -> AsyncIterator[tuple[Discord
     double = Discord()
     await double.start()
     monkeypatch.setattr(Route, "BASE", f"{double.base}/api/v10")
-    async with Client(lambda payload: None) as connected:
+    async with Client() as connected:
         await connected.login(double.token)
         yield double, connected
     await double.stop()
@@ -131,11 +131,17 @@ async def test_who_stands_before_discord_may_close_all_of_it(client: tuple[Disco
     double, connected = client
     page = {"Content-Type": "text/html", "Retry-After": f"{LIMITED}"}
     double.faults.append(Fault(f"/channels/{payloads.HOME}", 429, headers=page, method="GET"))
-    with pytest.raises(discord.HTTPException):
+    with pytest.raises(discord.RateLimited):
         await ask(connected)
     with pytest.raises(discord.RateLimited) as closed:
         await ask(connected, OTHER)
     assert 2000 < closed.value.retry_after <= LIMITED
+
+
+async def test_people_are_answered_while_all_of_discord_is_closed(town: Town, ana: Somebody) -> None:
+    town.discord.faults.append(limit(f"/channels/{payloads.HOME}/messages", LIMITED, everywhere=True))
+    assert "Not posted yet:" in (await ana.uses("poll", question="Green tea?")).text
+    assert "Green tea?" in (await ana.uses("poll list")).text
 
 
 async def test_whoever_gives_up_keeps_nobody_waiting(client: tuple[Discord, Client]) -> None:

@@ -13,6 +13,7 @@ from bot.boundary import Reply
 from bot.pages import MORE
 from bot.parse.token import pack, unpack
 from bot.text import verbatim
+from tests.adapters.discord.fits import body_of
 from tests.adapters.discord.people import Somebody, buttons, text_of
 from tests.adapters.discord.town import Town
 
@@ -64,7 +65,7 @@ async def test_a_copy_of_ones_data_is_a_file(town: Town, ana: Somebody) -> None:
 @pytest.mark.parametrize("page", [1, 2, 3, 9])
 def test_a_leaf_has_its_number_and_its_neighbours(page: int) -> None:
     reply = Reply(tuple(Paragraph(verbatim(letter * 3900)) for letter in "xyz"))
-    shown = one_page(reply, "draft", page, UNTOLD)
+    shown = body_of(one_page(reply, "draft", page, UNTOLD))
     turns = {1: ["Show more (2 of 3)"], 2: ["Back", "Show more (3 of 3)"]}.get(page, ["Back"])
     assert list(buttons(shown)) == turns
     assert text_of(shown)[0] == "xyz"[min(page, 3) - 1]

@@ -7,8 +7,8 @@ from typing import Any
 
 import pytest
 
+from adapters.discord.interaction import ADMINISTRATOR, SEND, VIEW
 from adapters.discord.permissions import HISTORY, IN_THREADS, THREADS
-from adapters.discord.requests import ADMINISTRATOR, SEND, VIEW
 from bot.addresses import ChannelRef
 from tests.adapters.discord import payloads
 from tests.adapters.discord.double import Discord, Fault

@@ -187,7 +187,7 @@ def _nowhere(method: str, path: str, serve: Any) -> None:
     ("code", "said"),
     [
         (4004, "Copy it again"),
-        (4011, "DISCORD_PUBLIC_KEY"),
+        (4011, "how many connections it needs"),
         (4012, "Update Convenor"),
         (4014, "Update Convenor"),
     ],

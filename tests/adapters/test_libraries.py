@@ -1,0 +1,78 @@
+"""The adapters use discord.py and Slack's libraries as they are documented. One file may do more, and says why."""
+
+from __future__ import annotations
+
+import ast
+import inspect
+import re
+from collections.abc import Iterator
+from importlib import import_module
+from pathlib import Path
+
+ROOT = Path(__file__).parents[2]
+ALLOWED = ROOT / "adapters" / "discord" / "internals.py"
+LIBRARIES = ("discord", "slack_bolt", "slack_sdk")
+_UNDOCUMENTED_MODULE = re.compile(r"discord\.(?!(ui|abc|app_commands|utils)$)|slack_\w+\..*(internal|\._)")
+_UNDOCUMENTED = frozenset(("http", "ws", "parsers", "dispatch"))
+"""Of discord.py's client. They have no underscore, and no promise either."""
+
+
+def private_uses(text: str) -> Iterator[str]:
+    for node in ast.walk(ast.parse(text)):
+        match node:
+            case ast.Attribute(attr=name, value=owner):
+                is_own = isinstance(owner, ast.Name) and owner.id in ("self", "cls")
+                if name in _UNDOCUMENTED or (re.match(r"_(?!_\w+__$)", name) and not is_own):
+                    yield ast.unparse(node)
+            case ast.ImportFrom(module=str(module), names=names) if module.startswith(LIBRARIES):
+                if _UNDOCUMENTED_MODULE.match(module) or any(each.name.startswith("_") for each in names):
+                    yield module
+            case ast.Import(names=names):
+                yield from (each.name for each in names if _UNDOCUMENTED_MODULE.match(each.name))
+            case ast.Call(
+                func=ast.Name(id="getattr" | "setattr"), args=[_, ast.Constant(value=str(name)), *_]
+            ):
+                if name.startswith("_"):
+                    yield name
+            case _:
+                pass
+
+
+def private_names(cls: type) -> set[str]:
+    """Those that its own source defines, or uses on `self`."""
+    return set(re.findall(r"(?:self\.|def )(_[a-z]\w*)", inspect.getsource(cls)))
+
+
+def adapter_files() -> list[Path]:
+    return [
+        path for folder in ("discord", "slack") for path in sorted((ROOT / "adapters" / folder).glob("*.py"))
+    ]
+
+
+def test_only_one_file_reaches_into_the_libraries() -> None:
+    found = {path: uses for path in adapter_files() if (uses := [*private_uses(path.read_text("utf-8"))])}
+    assert found.pop(ALLOWED), "else this test sees nothing"
+    assert found == {}
+
+
+def test_subclasses_neither_use_nor_replace_what_is_private() -> None:
+    """There, `self._connection` would be the library's."""
+    seen = 0
+    for path in adapter_files():
+        module = import_module(f"adapters.{path.parent.name}.{path.stem}")
+        for _, ours in inspect.getmembers(module, inspect.isclass):
+            bases = [base for base in ours.__mro__ if base.__module__.startswith(LIBRARIES)]
+            if ours.__module__ == module.__name__ and bases:
+                seen += 1
+                assert not private_names(ours) & {name for base in bases for name in private_names(base)}, (
+                    ours
+                )
+    assert seen >= 4
+
+
+def test_the_same_work_has_the_same_file_name() -> None:
+    shared = (
+        "platform listeners interaction requests answers gateway rendering modals markup faults http manifest"
+    )
+    for platform in ("discord", "slack"):
+        assert {*shared.split()} <= {path.stem for path in adapter_files() if path.parent.name == platform}
