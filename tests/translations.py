@@ -32,8 +32,6 @@ from bot.text.writer import PlainMarkup, placeholders
 from commands.locales.update import all_texts, read, texts_of
 from tests.world import World
 
-COMPLETE = ("ar", "es", "fr", "pt", "ru", "zh")
-"""In these a month has no English word. Add yours as soon as that is true."""
 MADE_UP = "ka"
 """We have no translation into this language, and its dates have no Latin letters."""
 NUMBER = re.compile(r"⟦(\d+)⟧")
@@ -216,16 +214,11 @@ async def read_in(world: World, script: str, pages: Iterable[str] = ()) -> dict[
         made_up = MadeUp(Path(folder))
         async for line, answer, views in heard(world, script):
             made_up.hear(answer, views, line)
-        await around(made_up, world, pages)
+        with made_up.spoken():
+            made_up.note(frame_of_letters(Reader(MADE_UP)), "an e-mail")
+            for address in pages:
+                made_up.note(await page(world, address, MADE_UP), f"the page {address}")
         return made_up.read
-
-
-async def around(made_up: MadeUp, world: World, pages: Iterable[str]) -> None:
-    """What the public reads, and what stands in each e-mail."""
-    with made_up.spoken():
-        made_up.note(frame_of_letters(Reader(MADE_UP)), "an e-mail")
-        for address in pages:
-            made_up.note(await page(world, address, MADE_UP), f"the page {address}")
 
 
 def entry(message: Message) -> Entry:

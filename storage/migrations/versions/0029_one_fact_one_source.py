@@ -1,4 +1,6 @@
-"""One fact, one source."""
+"""One fact, one source. Each subject has a function of its own."""
+
+from __future__ import annotations
 
 import json
 from collections import Counter
@@ -15,6 +17,10 @@ down_revision = "0028"
 def upgrade() -> None:
     confirmed_signatures()
     ask_platforms_about_people()
+    one_outcome()
+    index_what_is_open()
+    parts_without_rolls()
+    votes_for_what_was_read()
 
 
 def confirmed_signatures() -> None:
@@ -70,3 +76,112 @@ def ask_platforms_about_people() -> None:
         ("seat", "other_roles"),
     ):
         op.drop_column(table, column)
+
+
+def one_outcome() -> None:
+    """A whole tells the outcomes of its parts, which are replaced with it. Declared outcomes are ordinary results."""
+    op.execute("UPDATE decision SET outcome = '' WHERE poll_id IN (SELECT id FROM poll WHERE parts > 0)")
+    replacement = """(SELECT whole.replaced_by_id FROM decision AS whole
+        WHERE whole.group_id = decision.group_id AND whole.number = decision.number AND whole.part = '')"""
+    op.execute(
+        f"""UPDATE decision SET state = 'superseded', replaced_by_id = {replacement}
+        WHERE state = 'stands' AND {replacement} IS NOT NULL"""  # noqa: S608
+    )
+    op.execute(
+        "UPDATE poll SET told_in = key WHERE key IN (SELECT subject FROM outbox WHERE kind = 'decision reply')"
+    )
+    op.execute("UPDATE outbox SET kind = 'poll result' WHERE kind = 'decision reply'")
+
+
+def index_what_is_open() -> None:
+    op.drop_index("ix_absence_seat_id", "absence")
+    op.create_index("ix_absence_end", "absence", ["seat_id", "until"])
+    op.drop_index("ix_outbox_address", "outbox")
+    op.create_index("ix_outbox_address", "outbox", ["address", "state"])
+    op.create_index("ix_poll_group_end", "poll", ["group_id", "ended_at"])
+    op.create_index("ix_turn_group_state", "turn", ["group_id", "state"])
+    op.create_index("ix_decision_review", "decision", ["group_id", "review_at"])
+    op.create_index("ix_reminder_due", "reminder", ["group_id", "author", "due_at"])
+    op.create_index("ix_reminder_told", "reminder", ["group_id", "author", "told_at"])
+
+    op.add_column(
+        "objection", sa.Column("was_asked_for", sa.Boolean(), server_default=sa.false(), nullable=False)
+    )
+    op.execute(
+        "UPDATE objection SET was_asked_for = poll_id IN (SELECT id FROM poll WHERE method = 'comments')"
+    )
+    op.create_index("ix_objection_asked_for", "objection", ["group_id", "was_asked_for", "state"])
+
+    op.add_column("poll_tie", sa.Column("group_id", sa.Integer()))
+    op.execute("UPDATE poll_tie SET group_id = (SELECT group_id FROM poll WHERE poll.id = poll_tie.poll_id)")
+    with op.batch_alter_table("poll_tie", table_kwargs={"sqlite_with_rowid": False}) as tie:
+        tie.alter_column("group_id", existing_type=sa.Integer(), nullable=False)
+        tie.create_foreign_key("fk_poll_tie_group_id_group", "group", ["group_id"], ["id"])
+    op.create_index("ix_tie_open", "poll_tie", ["group_id", "taken"])
+
+    op.add_column("home", sa.Column("listed_in", sa.String(), server_default="", nullable=False))
+    op.create_index("ix_home_listed", "home", ["listed_in", "group_id"])
+    database = op.get_bind()
+    public = 'SELECT channel FROM home JOIN "group" ON "group".id = group_id WHERE public_from IS NOT NULL'
+    for channel in database.scalars(sa.text(public)).all():
+        listed = {"space": channel.partition("/")[0] + "/", "channel": channel}
+        database.execute(sa.text("UPDATE home SET listed_in = :space WHERE channel = :channel"), listed)
+
+
+def votes_for_what_was_read() -> None:
+    """The texts of earlier versions are not known here. So the number of a version stands for its digest."""
+    zero = sa.text("0")
+    with op.batch_alter_table("poll") as table:
+        table.add_column(sa.Column("checked_seat", sa.Integer(), server_default=zero, nullable=False))
+        table.add_column(sa.Column("readings", sa.String(), server_default="", nullable=False))
+        table.add_column(sa.Column("edited_at", UtcDateTime(), nullable=True))
+        table.add_column(sa.Column("corrected_at", UtcDateTime(), nullable=True))
+    with op.batch_alter_table("poll_change") as table:
+        table.add_column(sa.Column("edit", sa.String(), server_default="", nullable=False))
+    op.execute("""
+        UPDATE poll SET readings = replace(
+            '{"current": {"": "DIGEST"}, "older": {}, "shown": {"DIGEST": []}}', 'DIGEST', 'version-' || version || '.'
+        )
+        WHERE state != 'scheduled'
+    """)
+    op.execute("""
+        UPDATE poll SET edited_at = (
+            SELECT max(at) FROM entry WHERE entry.group_id = poll.group_id AND kind = 'poll.amended'
+            AND subject = 'P-' || poll.number || CASE WHEN poll.part = '' THEN '' ELSE '.' || poll.part END
+        ) WHERE version > 1
+    """)
+    for name in ("ballot", "signature"):
+        with op.batch_alter_table(name) as table:
+            table.add_column(sa.Column("digest", sa.String(), server_default="", nullable=False))
+            table.add_column(sa.Column("changed_seq", sa.Integer(), server_default=zero, nullable=False))
+        now = sa.literal_column("(SELECT version FROM poll WHERE id = poll_id)", sa.Integer)
+        op.execute(
+            sa.update(sa.table(name, sa.column("digest"), sa.column("changed_seq"))).values(
+                digest=sa.literal_column("'version-' || version || '.'"),
+                changed_seq=sa.case((sa.column("version") != now, 1), else_=0),
+            )
+        )
+        with op.batch_alter_table(name, table_kwargs={"sqlite_with_rowid": name != "ballot"}) as table:
+            table.alter_column("digest", server_default=None)
+            table.drop_column("version")
+    with op.batch_alter_table("poll") as table:
+        table.drop_column("version")
+
+
+def parts_without_rolls() -> None:
+    with op.batch_alter_table("ballot", table_kwargs={"sqlite_with_rowid": False}) as table:
+        table.add_column(sa.Column("unfinished", sa.Boolean(), server_default=sa.false(), nullable=False))
+        table.drop_constraint(op.f("fk_ballot_poll_id_seat_id_roll"), type_="foreignkey")
+        table.create_foreign_key(op.f("fk_ballot_poll_id_poll"), "poll", ["poll_id"], ["id"])
+        table.create_foreign_key(op.f("fk_ballot_seat_id_seat"), "seat", ["seat_id"], ["id"])
+    op.execute("""
+        DELETE FROM roll WHERE poll_id IN (SELECT id FROM poll WHERE part_of IS NOT NULL) AND off != 'recused'
+    """)
+    # Who voted on some parts only had no ballot on the whole.
+    op.execute("""
+        INSERT INTO ballot (poll_id, seat_id, version, choice, choice_salt, reason, reason_salt, entered_by, unfinished)
+        SELECT whole.id, vote.seat_id, whole.version, 'parts', '', '', '', min(entered_by), true
+        FROM ballot AS vote JOIN poll AS part ON part.id = vote.poll_id JOIN poll AS whole ON whole.id = part.part_of
+        WHERE NOT EXISTS (SELECT 1 FROM ballot WHERE poll_id = whole.id AND seat_id = vote.seat_id)
+        GROUP BY whole.id, whole.version, vote.seat_id
+    """)
