@@ -45,7 +45,7 @@ def guard_parsers(client: discord.Client) -> None:
             except Exception as error:
                 # The traceback of an interaction could quote what somebody typed.
                 name, is_traced = type(error).__name__, event != _INTERACTION
-                log.error(
+                log.exception(
                     "cannot read %s: %s", event, name, exc_info=is_traced, extra={"action": "odd_event"}
                 )
 

@@ -31,7 +31,7 @@ async def test_a_group_lives_on_discord(town: Town) -> None:
     assert "Posted:" in opened.text
     card = await town.shows("P-1")
     posted = [each.body for each in town.discord.requests if each.path.endswith("/messages")]
-    assert all(body["allowed_mentions"] == {"parse": [], "users": []} for body in posted)
+    assert all(body["allowed_mentions"] == {"parse": [], "users": [], "roles": []} for body in posted)
     votes = await asyncio.gather(ben.presses("Yes", card), cleo.presses("Yes", card))
     assert all(vote.data["flags"] & 64 for vote in votes)
     await town.shows("2 of 3 voted")
