@@ -97,7 +97,7 @@ def role_ids(member: discord.Member) -> frozenset[str]:
 async def request(client: discord.Client, route: Route, **more: Any) -> Any:
     """Any call of Discord's Web API, within discord.py's limits. We need it for two things:
 
-    - Commands. `CommandTree` wants a function with typed parameters for each. Ours are declared for all platforms.
+    - Commands. discord.py's tree wants a function with typed parameters for each. Ours are declared for all platforms.
     - Threads, forums, events and roles, of which we have only ids. discord.py would first fetch each of them.
     """
     return await client.http.request(route, **more)

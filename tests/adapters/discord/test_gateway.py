@@ -115,7 +115,7 @@ async def test_phones_show_a_line_of_its_own(wire: Wire) -> None:
     )
     await wire.gateway.post(HOME, replace(shown, push=push, reader=Reader(now=NOW)))
     created, edited = (each.body for each in wire.discord.requests[-2:])
-    line = "Send the [follow-up] (https://a.example)? Vote by Tue 1 Dec, 09:00. <@700000000000000001>"
+    line = "Send the [follow-up] (https://a.example)? Vote by Tue 1 Dec, 09:00 UTC. <@700000000000000001>"
     assert created["content"] == line
     assert [button["label"] for row in created["components"] for button in row["components"]] == ["Yes"]
     assert created["allowed_mentions"]["users"] == [700000000000000001]

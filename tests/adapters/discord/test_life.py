@@ -93,7 +93,8 @@ async def test_what_could_not_be_posted_comes_as_soon_as_we_may_write(town: Town
         await town.settles()
         discord.may = allowed
         if number == 1:
-            await discord.changes_role("5")
+            for event in ("CREATE", "UPDATE"):
+                await discord.tells_of_role(event, "5", "Convenor")
         else:
             await ana.uses("inbox")
         await stand(number)

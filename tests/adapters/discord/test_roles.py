@@ -52,3 +52,15 @@ async def test_five_thousand_people_vote_and_nobody_pressed_join(town: Town) -> 
     assert "no longer have your role" in (await people[0].presses("No", card)).text, "who lost the role rests"
     asked = {(each.method, each.path) for each in discord.requests if each.path.endswith("/members")}
     assert not asked, "a list of members"
+
+
+async def test_roles_that_discord_tells_of_are_not_asked_for(town: Town) -> None:
+    discord, roles, ana = town.discord, ids(town), town.person("ana", administrator=True)
+    for name, number in roles.items():
+        await discord.tells_of_role("CREATE", number, name)
+    window = await ana.uses("manage")
+    await ana.fills(window, zone="Nairobi", **{"stakeholders roles": "|".join(roles.values())})
+    assert not [each for each in discord.requests if each.path.endswith("/roles")]
+    await discord.tells_of_role("DELETE", roles["youth"])
+    await ana.uses("action", text="Wash the cups")  # It is stored after what Discord told.
+    assert "@youth" in (await ana.uses("inbox")).text

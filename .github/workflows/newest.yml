@@ -1,0 +1,17 @@
+# We learn within a week that a new discord.py or slack-bolt breaks something. All other checks are in .ci/run.
+name: Newest libraries
+
+on:
+  schedule:
+    - cron: "17 4 * * 1"
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  newest:
+    runs-on: ubuntu-latest
+    steps:
+      - uses: actions/checkout@v4
+      - run: make newest
