@@ -7,6 +7,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from datetime import datetime, timedelta
 from typing import Final
 
+from bot import gate
 from bot.boundary import Reply
 from bot.feature import Call, Registry
 from bot.frozen import frozen
@@ -60,6 +61,25 @@ def points(
     return [each for place, each in enumerate(found) if once[each.about or place] is each]
 
 
+def is_known(call: Call[Session], about: str, added_at: datetime | None) -> bool:
+    """Whether the caller may read a topic. It is `about` a thing, or somebody added it, maybe to an earlier meeting."""
+    return gate.shows_id(call, about) if about else added_at is None or added_at >= call.begins
+
+
+def as_known(call: Call[Session], topic: Topic) -> Topic:
+    """What they may not read keeps its number, and nothing else."""
+    if is_known(call, topic.about, topic.added_at):
+        return topic
+    return topic.model_copy(update={"is_hidden": True, "about": "", "raised_by": 0})
+
+
+def words_for(call: Call[Session], point: Point) -> Words:
+    """The same before the meeting has begun."""
+    return (
+        point.words if is_known(call, point.about, point.topic and point.topic.added_at) else views.NOT_PUBLIC
+    )
+
+
 def _added(added: Iterable[Topic]) -> Iterator[Point]:
     for each in added:
         yield Point(views.topic(each), each)
@@ -110,7 +130,9 @@ def add_topic(call: Call[Session], command: AddTopic) -> Reply:
     if any(each.text.casefold() == command.text.casefold() for each in known):
         raise malformed("text", Text("“{topic}” is on the agenda already.", topic=command.text))
     place, last = 0, next((each for each in known if each.is_last), None)
-    if last is not None:
+    if last is not None and last.taken_at is not None:  # What was said there stays below it.
+        place = known[-1].place + 1
+    elif last is not None:
         place = last.place
         topics.change(tx, last.id, place=place + 1)
     seq = record.note(call, "meeting.topic", meeting, text=command.text)

@@ -30,7 +30,8 @@ def dated(parts: Sequence[Words]) -> tuple[Words, ...]:
     return tuple(with_each(part, whole) for part in parts)
 
 
-def keep(tx: Session, meeting: Meeting, parts: Sequence[Words]) -> None:
+def keep(tx: Session, meeting: Meeting, parts: Sequence[Words], for_others: Sequence[Words]) -> None:
+    """`parts` as members read them."""
     texts: set[str] = set()
 
     def collect(arg: Arg) -> Arg:
@@ -54,14 +55,17 @@ def keep(tx: Session, meeting: Meeting, parts: Sequence[Words]) -> None:
     def hide(arg: Arg) -> Arg:
         return marks.get(arg, arg) if isinstance(arg, str) else arg
 
-    hidden = tuple(Paragraph(with_each(part, hide)) for part in parts)
-    approved_minutes.add(tx, meeting.id, pack_reply(Reply(hidden)))
+    def packed(some: Sequence[Words]) -> str:
+        return pack_reply(Reply(tuple(Paragraph(with_each(part, hide)) for part in some)))
+
+    approved_minutes.add(tx, meeting.id, packed(parts), packed(for_others))
 
 
-def read(tx: Session, meeting: Meeting) -> tuple[Words, ...]:
-    """Its parts: the title, who was there, and each topic. Empty where nothing was approved."""
-    packed = approved_minutes.of_meeting(tx, meeting.id) if meeting.approved_at is not None else None
-    if packed is None:
+def read(tx: Session, meeting: Meeting, *, is_member: bool) -> tuple[Words, ...]:
+    """Its parts. Empty where nothing was approved."""
+    texts = approved_minutes.of_meeting(tx, meeting.id) if meeting.approved_at is not None else None
+    packed = texts[0 if is_member else 1] if texts else ""
+    if not packed:
         return ()
     names = record.names(tx, meeting.group_id)
 

@@ -16,6 +16,7 @@ from bot.text import Text
 from commands.meeting import views
 from commands.meeting.commands import Answer, Come, Speak
 from commands.meeting.notes import must_be_open
+from commands.meeting.running import leads
 from storage import meetings, record
 from storage.db.normalize import folded
 from storage.groups import people, seats
@@ -48,22 +49,38 @@ def come(call: Call[Session], command: Come) -> Reply:
         return Reply(views.answered(meeting, answer))
     if answer is Answer.CAN:
         raise Refusal(Text("It has begun. Say that you are there."), buttons=views.say_here(meeting))
-    if answer is Answer.HERE:
-        attend(call, meeting, number)
-        return Reply(views.is_here(meeting, number, name, public=call.group.public_from is not None))
-    before = _answer_of(call, meeting, number)
-    if before is not None and before.here_at is not None:
-        meetings.answer(tx, meeting, number, before.answer, None)
-        record.note(call, "meeting.missed", meeting, members={"participant": number})
+    if answer is Answer.CANNOT:
+        return _leave_out(call, meeting, number, name)
+    if not attend(call, meeting, number):
+        raise Refusal(Text("{name} says that they were not there.", name=name))
+    return Reply(views.is_here(meeting, number, name, public=call.group.public_from is not None))
+
+
+def _leave_out(call: Call[Session], meeting: Meeting, number: int, name: str) -> Reply:
+    """Who was not on the list sends their regrets by it. Others are taken off: by themselves, by who named them, or by a
+    facilitator."""
+    before, own = _answer_of(call, meeting, number), _own_number(call)
+    if before is None or before.here_at is None:
+        if call.is_undo or (name and not leads(call, meeting)):
+            return Reply(views.is_not_here(name))
+        meetings.answer(call.tx, meeting, number, Answer.CANNOT, None, before.said_by if before else 0)
+        return Reply(views.is_excused(name))
+    if own not in (number, before.said_by) and not leads(call, meeting):
+        raise not_allowed(Text("Only {name} or a facilitator can change this.", name=name))
+    meetings.answer(call.tx, meeting, number, before.answer, None, 0 if call.is_undo else own)
+    record.note(call, "meeting.missed", meeting, members={"participant": number})
     return Reply(views.is_not_here(name))
 
 
-def attend(call: Call[Session], meeting: Meeting, number: int) -> None:
-    """The participant is there."""
-    before = _answer_of(call, meeting, number)
-    if before is None or before.here_at is None:
-        meetings.answer(call.tx, meeting, number, before.answer if before else "", call.at)
-        record.note(call, ATTENDED, meeting, members={"participant": number})
+def attend(call: Call[Session], meeting: Meeting, number: int) -> bool:
+    """The caller says that this participant is there. False: they said that they were not, and their own word holds."""
+    before, own = _answer_of(call, meeting, number), _own_number(call)
+    is_here, said_by = (before.here_at is not None, before.said_by) if before else (False, 0)
+    if (is_here and (own != number or said_by == own)) or (own != number and said_by == number):
+        return is_here
+    meetings.answer(call.tx, meeting, number, before.answer if before else "", call.at, own)
+    record.note(call, ATTENDED, meeting, members={"participant": number})
+    return True
 
 
 def _answer_of(call: Call[Session], meeting: Meeting, number: int) -> Presence | None:

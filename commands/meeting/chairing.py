@@ -6,18 +6,22 @@ from collections.abc import Iterable
 from dataclasses import replace
 from typing import Final
 
+from bot.blocks import State
 from bot.boundary import Reply
 from bot.commands import Need
 from bot.feature import Call
 from bot.people import Role
+from bot.text import Text
 from bot.text.phrases import of_group
 from commands.meeting import running_views as views
 from commands.meeting.attendance import attend
-from commands.meeting.commands import Decide, Next, Take
+from commands.meeting.commands import Decide, Keep, Next, Take
 from commands.meeting.minutes import turn_of
+from commands.meeting.planning import may_change
 from commands.meeting.running import chair, stands_in, the_running
+from commands.meeting.views import meets
 from commands.poll import api
-from storage import meetings
+from storage import meetings, record
 from storage.groups import groups, seats
 from storage.session import Session
 
@@ -30,6 +34,14 @@ def decide(call: Call[Session], command: Decide) -> Reply:
     reply = api.call_agreed(call, command.text, meeting.short, again=command.again)
     attend(call, meeting, call.seat.number)
     return replace(reply, blocks=(*reply.blocks, *chair(call, meeting)))
+
+
+def keep(call: Call[Session], command: Keep) -> Reply:
+    """The answer to "It has no topics. Shall it take place?"."""
+    may_change(call, command.meeting)
+    meeting = meetings.change(call.tx, command.meeting, call.at, is_kept=True)
+    record.note(call, "meeting.kept", meeting)
+    return Reply((State(Text("It takes place:"), meets(meeting, call.group.name)),))
 
 
 def lets_backup_lead(call: Call[Session], path: str) -> bool:

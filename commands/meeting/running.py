@@ -11,11 +11,13 @@ from bot.feature import Call
 from bot.people import Group, Role
 from bot.refusals import Refusal
 from bot.text import Text, listing
-from commands.meeting import agenda
-from commands.meeting.minutes import turn_of
+from bot.text.phrases import who
+from commands.meeting import agenda, minutes_views
+from commands.meeting.minutes import OVER, turn_of
+from commands.meeting.rules import GRACE
 from commands.meeting.running_views import Running
 from commands.meeting.speaking_order import floor_of
-from storage import meetings, speeches, topics
+from storage import meetings, record, speeches, topics
 from storage.groups import groups, seats
 from storage.meetings import Meeting
 from storage.rotas.turns import Holder, HolderState
@@ -29,7 +31,19 @@ def must_run(call: Call[Session], meeting: Meeting) -> None:
     if meeting.state == meetings.PLANNED:
         raise Refusal(Text("This meeting has not begun."))
     if meeting.state != meetings.RUNNING:
-        raise Refusal(Text("This meeting is over."))
+        raise _is_over(call, meeting)
+
+
+def _is_over(call: Call[Session], meeting: Meeting) -> Refusal:
+    """Such as for the second of two facilitators who end it."""
+    if meeting.state == meetings.CANCELLED:
+        return Refusal(Text("This meeting was cancelled."))
+    entry = record.latest_of_kind(call.tx, meeting.group_id, meeting.short, OVER)
+    seat = seats.last_of(call.tx, meeting.group_id, entry.by) if entry and entry.by else None
+    text = Text("This meeting is over.")
+    if seat is not None and seat.person_id != call.person.id:
+        text = Text("This meeting is over. {name} ended it.", name=who(seat.name))
+    return Refusal(text, buttons=(minutes_views.read(meeting),))
 
 
 def the_running(call: Call[Session], named: Meeting | None) -> Meeting:
@@ -39,6 +53,9 @@ def the_running(call: Call[Session], named: Meeting | None) -> Meeting:
         return named
     run = meetings.running(call.tx, call.group.id)
     if not run:
+        for last in meetings.ended(call.tx, call.group.id, 1, since=call.begins):
+            if last.ended_at is not None and call.at - last.ended_at < GRACE:
+                raise _is_over(call, last)
         raise Refusal(Text("No meeting runs now."))
     if len(run) > 1:
         raise Refusal(

@@ -1,5 +1,6 @@
 """Who speaks next, and why. Of those who wait it is first who has not spoken in this meeting, then whose stakeholder
-group has spoken least often, then who asked first. Who was named as the next one is not overtaken."""
+group has spoken least often, then who asked first. Who was named as the next one is not overtaken,
+except by a point of order."""
 
 from __future__ import annotations
 
@@ -15,6 +16,7 @@ from storage.speeches import Speech
 class Reason(Enum):
     """Why somebody is next, though others wait."""
 
+    ORDER = "they raise a point of order"
     FIRST = "they asked first"
     NEW = "they have not spoken"
     GROUP_NEW = "their stakeholder group has not spoken"
@@ -42,12 +44,11 @@ def floor_of(speeches: Sequence[Speech], order: SpeakerOrder, topic: int) -> Flo
 
     def place(each: Speech) -> tuple[bool, int]:
         """The smaller, the earlier. Who comes before them in the list counts as if they had spoken."""
-        person, group = _marks([each])
-        return heard[person] > 0, heard[group]
+        return heard[each.participant] > 0, heard[each.stakeholder]
 
     def is_before(each: Speech) -> tuple[object, ...]:
         fair = place(each) if order is SpeakerOrder.FAIR else ()
-        return not each.is_next, *fair, each.id
+        return (False, each.id) if each.is_order else (True, not each.is_next, *fair, each.id)
 
     left, waiting = [each for each in speeches if not each.turn], list[Speech]()
     reason = _reason(min(left, key=is_before), left[0], place) if len(left) > 1 else None
@@ -62,12 +63,14 @@ def floor_of(speeches: Sequence[Speech], order: SpeakerOrder, topic: int) -> Flo
 
 def _marks(speeches: Sequence[Speech]) -> list[int | str]:
     """Each participant, and each stakeholder group: the empty one is that of people without any."""
-    return [mark for each in speeches for mark in (each.participant, each.stakeholder)]
+    return [mark for each in speeches if not each.is_order for mark in (each.participant, each.stakeholder)]
 
 
 def _reason(first: Speech, asked_first: Speech, place: Callable[[Speech], tuple[bool, int]]) -> Reason:
     """What to say to the one who asked first."""
     own, other = place(first), place(asked_first)
+    if first.is_order:
+        return Reason.ORDER
     if first is asked_first:
         return Reason.FIRST
     if own >= other:
