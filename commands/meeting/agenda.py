@@ -75,9 +75,8 @@ def as_known(call: Call[Session], topic: Topic) -> Topic:
 
 def words_for(call: Call[Session], point: Point) -> Words:
     """The same before the meeting has begun."""
-    return (
-        point.words if is_known(call, point.about, point.topic and point.topic.added_at) else views.NOT_PUBLIC
-    )
+    added_at = point.topic.added_at if point.topic else None
+    return point.words if is_known(call, point.about, added_at) else views.NOT_PUBLIC
 
 
 def _added(added: Iterable[Topic]) -> Iterator[Point]:

@@ -57,8 +57,8 @@ def come(call: Call[Session], command: Come) -> Reply:
 
 
 def _leave_out(call: Call[Session], meeting: Meeting, number: int, name: str) -> Reply:
-    """Who was not on the list sends their regrets by it. Others are taken off: by themselves, by who named them, or by a
-    facilitator."""
+    """Who was not on the list sends their regrets by it. Others are taken off: by themselves, by who named them, or by
+    a facilitator."""
     before, own = _answer_of(call, meeting, number), _own_number(call)
     if before is None or before.here_at is None:
         if call.is_undo or (name and not leads(call, meeting)):

@@ -46,7 +46,9 @@ async def test_an_hour_takes_eight_presses_and_one_sentence(world: World) -> Non
     assert "Minutes: 4 of 4 came. 1 decision." in ended.post()
     assert len(pressed) == 8, pressed
     minutes = (await dan.says("/minutes")).text
-    assert "1. Adopt the budget?\nAgreed: The islands get a tenth. Objections until Thu 10 Dec." in minutes
+    assert (
+        "1. Adopt the budget? ⟦P-1⟧\nAgreed: The islands get a tenth. Objections until Thu 10 Dec." in minutes
+    )
     assert "ana facilitated." in minutes
 
 
@@ -61,21 +63,21 @@ async def test_speakers_have_a_fair_order_and_its_reason_is_said(world: World) -
     assert "You are on the list." in (await dan.presses("I want to speak", on="M-1")).text
     listed = await dan.says('/meeting speak "Mary"')
     assert "Mary is on the list." in listed.text
-    assert "ana is next. Then: dan, Mary and 1 more." in listed.post()
+    assert "ana is next. Then: dan, Mary ⟦guest⟧ and 1 more." in listed.post()
     assert (
         "ana speaks.\ndan is next. Civil society has not spoken yet."
         in (await ana.says("/meeting next")).text
     )
 
     # Who was named is not overtaken. Anybody can be called, such as for a direct reply.
-    assert "ana speaks. Then: dan, Mary and 2 more." in (await cleo.says("/meeting speak")).post()
+    assert "ana speaks. Then: dan, Mary ⟦guest⟧ and 2 more." in (await cleo.says("/meeting speak")).post()
     heard = await ana.says("/meeting next @ben")
     assert "ben speaks.\ndan is next." in heard.text
     # Pressed again, it takes it back.
     assert "You are not on the list any more." in (await dan.presses("I want to speak", on="M-1")).text
     await ana.says("/meeting speak")
-    assert "ben speaks. Then: Mary, cleo and 2 more." in (await dan.says("/meeting speak")).post()
-    assert "Mary speaks. Then: cleo, dan and 1 more." in (await ana.says("/meeting next")).post()
+    assert "ben speaks. Then: Mary ⟦guest⟧, cleo and 2 more." in (await dan.says("/meeting speak")).post()
+    assert "Mary ⟦guest⟧ speaks. Then: cleo, dan and 1 more." in (await ana.says("/meeting next")).post()
     await ana.says("/group set speakers:asked")
     assert "cleo speaks. Then: ana and dan." in (await ana.says("/meeting next")).post()
     assert "Spoke" in (balance := (await ana.says("/balance")).text)
@@ -123,8 +125,8 @@ async def test_two_who_press_at_once_make_one_step(world: World) -> None:
     assert "2. The garden" in undone.text
     assert "2. The garden" in undone.post()
     await ana.says("/meet end")
-    assert "This meeting is over." in (await ben.presses("End meeting")).text
-    assert f"Objections until Thu 10 Dec.\n{page}" in (await dan.says("/minutes")).text
+    assert "This meeting is over. ana ended it." in (await ben.presses("End meeting")).text
+    assert f"Note 1 by dan: {page}" in (await dan.says("/minutes")).text.replace("\n│ ", "\n")
 
 
 async def test_people_are_there_who_say_so_or_are_named(world: World) -> None:
@@ -141,13 +143,13 @@ async def test_people_are_there_who_say_so_or_are_named(world: World) -> None:
     assert "Zoe is not on the list" in (await ben.presses("Undo")).text
     ended = await ana.says("/meeting take end")
     assert "Minutes: 2 of 4 came." in ended.post()
-    assert "Government: ana and ben. Guests: Mary." in (await dan.says("/minutes")).text
+    assert "Government: ana and ben.\nGuests: Mary ⟦named by ben⟧." in (await dan.says("/minutes")).text
     assert "3 of 4 came." in (await dan.presses("I was there", on="M-1")).post()
     # The next time she is the same Mary.
     await ana.says('/meet "friday 14:00"')
     await world.passes_until(THURSDAY + timedelta(days=1))
     await ana.says('/meeting speak "Mary"')
-    assert "Mary speaks." in (await ana.says("/meeting next")).text
+    assert "Mary ⟦guest⟧ speaks." in (await ana.says("/meeting next")).text
 
 
 async def test_the_backup_leads_while_the_facilitator_is_away(world: World) -> None:

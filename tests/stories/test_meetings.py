@@ -43,20 +43,24 @@ async def test_a_meeting_prepares_and_minutes_itself(world: World) -> None:
     await ana.says('/action add "Write to the schools" who:@dan due:friday')
     await dan.says("/vote P-1 agree")  # Who only votes is not in the minutes.
     ended = await ana.says("/meeting take M-1 end")
-    assert "Minutes: 3 of 4 came. 1 action." in ended.post()
+    assert "Minutes: 2 of 4 came. 1 action." in ended.post(), "ben did something, and did not say so"
+    await ben.presses("I was there")
     minutes = (await dan.says("/meeting show M-1")).text
-    assert "ana facilitated. 3 of 4 came.\nGovernment: ana and ben. Private sector: cleo." in minutes
+    assert "ana facilitated. 3 of 4 came.\nGovernment: ana and ben.\nPrivate sector: cleo." in minutes
     assert (
-        "1. Adopt the budget?\nana answered an objection: We add them\n2. Book the room\nben has done"
+        "1. Adopt the budget? ⟦P-1⟧\nana answered an objection: We add them\n2. Book the room ⟦A-1⟧\nben has done"
         in minutes
     )
-    assert "3. The summer school\nThe school is in June.\nDan asks for rooms.\nNew action: Write" in minutes
+    assert (
+        "school ⟦from dan⟧\nNote 1 by cleo: The school is in June.\n│ Dan asks for rooms.\nNew action: Write"
+        in minutes
+    )
     assert "Anything else" not in minutes, "nobody came to it"
 
     assert "4 of 4 came" in (await dan.presses("I was there", on="M-1")).post()
     await dan.says('/meeting note M-1 topic:3 "I asked for beds"')
     copied = (await dan.says("/meeting show M-1 text")).text
-    assert "due Fri 4 Dec\nCorrection by dan, Thu 3 Dec: I asked for beds" in copied
+    assert "due Fri 4 Dec\nCorrection 2 by dan, Thu 3 Dec: I asked for beds" in copied
     await world.passes(days=15)
     assert "Approved Thu 17 Dec." in (await dan.says("/meeting show M-1")).text
     assert "These minutes are approved." in (await dan.says('/meeting note M-1 "Or tents"')).text
@@ -72,10 +76,13 @@ async def test_a_series_needs_no_press_at_all(world: World) -> None:
     await world.restarts()
     await ana.says('/poll open "Meet in June?" closes:"10 dec 12:00"')
     heard = await world.passes(hours=1)
-    assert "1 of 4 came." in heard.posts[-2]
+    assert "No member said that they were there." in heard.posts[-2]
     assert "Tea meets\nThu 10 Dec, 14:00" in heard.posts[-1], "the next one has its agenda"
     minutes = (await ben.says("/meeting show M-1")).text
-    assert "1. The budget\n2. Anything else\nana asked the members until Thu 10 Dec: Meet in June?" in minutes
+    assert (
+        "Nobody noted which topics were reached.\n1. The budget ⟦from ben⟧\n2. Anything else\nana asked"
+        in minutes
+    )
     assert "The budget" not in (await ben.says("/meet")).text, "it was not left over"
     assert "Meeting: Thu 10 Dec, 14:00. 1 topic." in "".join((await world.passes(days=4)).posts)
     # What nobody came to waits for the next meeting, also where one is cancelled.
@@ -86,6 +93,7 @@ async def test_a_series_needs_no_press_at_all(world: World) -> None:
     empty = await world.passes_until(datetime(2026, 12, 17, 15, 0, tzinfo=UTC))
     assert any("Did not take place." in post for post in empty.posts)
     assert not any("came" in post for post in empty.posts), "there is nothing to tell the channel"
+    assert "The garden. From ben" in (await ben.says("/meet")).text, "it still waits"
     await ana.says("/meeting cancel M-4 series:yes")
     assert "No meeting is planned." in (await ben.says("/meeting list")).text
 

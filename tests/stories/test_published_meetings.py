@@ -49,7 +49,8 @@ async def test_the_call_of_a_working_group_at_w3c(world: World) -> None:
     await noor.presses("I was there")
 
     minutes = (await lena.says("/meeting show M-1 text")).text
-    _, head, *parts = minutes.split("\n\n")
+    _, on_top, *parts, head = minutes.split("\n\n")
+    assert on_top.count("New action: ") == 2
     assert "uma facilitated. 4 of 4 came.\nTechnical community: lena, noor, ravi and uma." in head
     assert [part.partition("\n")[0] for part in parts] == [
         f"{number}. {topic}" for number, topic in enumerate(TOPICS, 1)

@@ -9,6 +9,7 @@ down_revision = "0028"
 
 def upgrade() -> None:
     confirmed_signatures()
+    true_minutes()
 
 
 def confirmed_signatures() -> None:
@@ -18,3 +19,18 @@ def confirmed_signatures() -> None:
     with op.batch_alter_table("signature") as table:
         table.alter_column("confirmed_by", server_default=None)
         table.alter_column("domain", server_default=None)
+
+
+def true_minutes() -> None:
+    """On whose word somebody was there, what the public reads of minutes, points of order, and kept meetings."""
+    for name, column, kind, default in (
+        ("presence", "said_by", sa.Integer(), sa.text("0")),
+        ("approved_minutes", "for_others", sa.String(), sa.text("''")),
+        ("speech", "is_order", sa.Boolean(), sa.false()),
+        ("speech", "about", sa.String(), sa.text("''")),
+        ("meeting", "is_kept", sa.Boolean(), sa.false()),
+    ):
+        with op.batch_alter_table(name) as table:
+            table.add_column(sa.Column(column, kind, server_default=default, nullable=False))
+        with op.batch_alter_table(name) as table:
+            table.alter_column(column, server_default=None)
