@@ -11,7 +11,7 @@ from adapters.discord.message_pages import PageIds
 from bot.addresses import AccountRef, ChannelRef, MessageRef
 from bot.boundary import Reader
 from bot.text import At, Day, ShortDate
-from bot.text.writer import PlainMarkup
+from bot.text.writer import PlainMarkup, placed
 
 PLATFORM: Final = "discord"
 
@@ -112,7 +112,7 @@ class NoticeMarkup(DiscordMarkup):
         return PLAIN.moment(at, reader)
 
     def date(self, date: ShortDate, reader: Reader) -> str:
-        return PLAIN.date(date, reader)
+        return placed(date, reader)
 
 
 def address(to: MessageRef) -> str:

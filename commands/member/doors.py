@@ -108,7 +108,7 @@ def confirm(call: Call[Session], command: Confirm) -> Reply:
         return _give_seat(call, seat)
     if seat.pending:
         return _decline(call, seat) if command.decline else _let_in(call, seat)
-    if seat.is_new(call.at) and not (command.decline or seat.asked_role):
+    if seat.is_present and seat.is_new(call.at) and not (command.decline or seat.asked_role):
         return _let_in(call, seat)  # A coordinator knows them: they are no new member any more.
     if seat.namesake and command.decline:
         seats.change(call.tx, seat.id, namesake=0)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from bot.feature import ButtonPressed, Call, Feature, Handler, Lookup, Message, Overview
-from bot.place_events import MemberGone
+from bot.place_events import MemberGone, ProfileSeen
 from bot.text import Text
 from commands.personal import commands, daily, handlers, settings
 from storage import news
@@ -36,6 +36,10 @@ feature = Feature[Session](
         Lookup(commands.CHANNELS, daily.find_channels, _nothing, lambda group: str(group.id)),
     ),
     messages=(Message(news.DAILY, daily.daily), Message(daily.CALLED, daily.named)),
-    on={ButtonPressed: daily.button_pressed, MemberGone: daily.member_gone},
+    on={
+        ButtonPressed: daily.button_pressed,
+        MemberGone: daily.member_gone,
+        ProfileSeen: settings.profile_seen,
+    },
     overview=Overview(waits=(handlers.unreached,), sought=(news.REFUSES,)),
 )

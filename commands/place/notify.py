@@ -33,22 +33,27 @@ def needs(call: Call[Session]) -> Iterable[Need]:
 
 
 def _gone(tx: Session, group_id: int, elsewhere: str) -> Iterator[Need]:
-    """One line for all together."""
-    gone = presence.gone(tx, group_id)
-    if not gone:
-        return
-    names: list[Arg] = [each.name for each in gone[:NAMED]]
-    if more := len(gone) - len(names):
-        names.append(Plural("{n} more", "{n} more", n=more))
-    left = Bold(Plural("{n} member left the channel:", "{n} members left the channel:", n=len(gone)))
-    told = phrases.lines(
-        Text("{left} {names}.", left=left, names=listing(*names)),
-        Text("They cannot read or vote until they are back."),
-    )
-    who = "|".join(f"#{each.number}" for each in gone)
-    show = button(Text("Show members"), "member list", group_id)
-    remove = button(Text("Remove them"), "member remove", group_id, who=who)
-    yield Need(phrases.of_group(elsewhere, told), (show, remove), key=f"gone {group_id}")
+    """One line for all who left, and one for all who lost their role."""
+    everybody = presence.gone(tx, group_id)
+    for lost_role in (False, True):
+        gone = [each for each in everybody if each.lost_role is lost_role]
+        if not gone:
+            continue
+        names: list[Arg] = [each.name for each in gone[:NAMED]]
+        if more := len(gone) - len(names):
+            names.append(Plural("{n} more", "{n} more", n=more))
+        left = Plural("{n} member left the channel:", "{n} members left the channel:", n=len(gone))
+        if lost_role:
+            left = Plural("{n} member lost their role:", "{n} members lost their role:", n=len(gone))
+        told = phrases.lines(
+            Text("{left} {names}.", left=Bold(left), names=listing(*names)),
+            Text("They cannot read or vote until they are back."),
+        )
+        who = "|".join(f"#{each.number}" for each in gone)
+        show = button(Text("Show members"), "member list", group_id)
+        remove = button(Text("Remove them"), "member remove", group_id, who=who)
+        key = f"{'roleless' if lost_role else 'gone'} {group_id}"
+        yield Need(phrases.of_group(elsewhere, told), (show, remove), key=key)
 
 
 def _deleted(tx: Session, group_id: int, elsewhere: str) -> Iterator[Need]:

@@ -14,7 +14,8 @@ from commands.poll.details import open_polls, roll_as_json, roll_of
 from commands.poll.managing import add_entry
 from commands.poll.rules.terms import RollSize, with_arrival, with_substitute, without_member
 from commands.poll.rules.turnout import awaits_invited
-from commands.poll.voting.role_counts import with_role_members, with_unmet
+from commands.poll.voting.departures import member_back
+from commands.poll.voting.role_counts import kept_places, places_as_json, with_unmet
 from commands.poll.voting.turnout import asked_at, with_turnout
 from storage import news
 from storage.groups import groups, links, marks, seats
@@ -54,6 +55,8 @@ def add_substitutes(call: Call[Session], poll: Poll, roll: tuple[RollSize, ...])
 def members_changed(call: Call[Session], event: MembersChanged) -> Words | None:
     """People who join a new group can vote in the polls that are open. People who are back vote for themselves
     again."""
+    for number in event.participants:
+        member_back(call, number)
     if call.group.stage is Stage.FORMING or event.by_role:
         _admit(call, event)
     returned = return_places(call, call.group.id)
@@ -136,38 +139,41 @@ def member_came(call: Call[Session], event: MemberCame) -> None:
         add_entry(call, poll, "poll.came", None, {"participant": event.participant})
 
 
-def _is_invited(tx: Session, group_id: int, number: int) -> bool:
-    seat = seats.by_number(tx, group_id, number)
-    return seat is not None and bool(seat.invitation)
-
-
 def _admit(call: Call[Session], event: MembersChanged) -> None:
-    """Until the first poll of a group has closed, who joins can vote on what is open. But who had their data erased may
-    have voted already."""
+    """Until the first poll of a group has closed, who joins can vote on what is open. Later only who comes by a role
+    can, on a place that was kept. But who had their data erased may have voted already."""
     tx, group = call.tx, call.group
-    new = [
-        number
-        for number in event.participants
-        if not erased_accounts.among(tx, links.of_participant(tx, group.id, number))
+    running = [
+        poll for poll in open_polls(tx, group.id) if event.since is None or event.since <= poll.opens_at
     ]
-    for poll in open_polls(tx, group.id):
-        if event.since is not None and event.since > poll.opens_at:
-            continue
-        time = poll.opens_at, poll.closes_at
-        each = (rolls.admit(tx, poll.id, group.id, *time, awaits_invited(*time), number) for number in new)
-        admitted = [place for place in each if place is not None]
+    new = [
+        seat
+        for number in (event.participants if running else ())
+        if (seat := seats.by_number(tx, group.id, number)) is not None
+        and not erased_accounts.among(tx, links.of_participant(tx, group.id, number))
+    ]
+    for poll in running:
+        time, places, admitted = (poll.opens_at, poll.closes_at), kept_places(poll), []
+        now = {size.stakeholder: size for size in roll_of(poll)}
+        for seat in new:
+            is_counted = event.by_role and places[seat.stakeholder] > 0
+            if not is_counted and group.stage is not Stage.FORMING:
+                continue
+            place = rolls.admit(tx, poll.id, group.id, *time, awaits_invited(*time), seat.number)
+            if place is None:
+                continue
+            admitted.append(place)
+            if is_counted:
+                places[seat.stakeholder] -= 1
+                continue
+            size = now.get(place.stakeholder) or RollSize(place.stakeholder, 0, 0)
+            is_invited = not place.available and bool(seat.invitation)
+            now[place.stakeholder] = RollSize(
+                place.stakeholder, size.seats + 1, size.available + place.available, size.invited + is_invited
+            )
         if not admitted:
             continue
-        now = {size.stakeholder: size for size in roll_of(poll)}
-        for stakeholder, number, available in admitted:
-            if event.by_role:
-                now[stakeholder] = with_role_members(tx, poll, now, stakeholder)
-                continue
-            size = now.get(stakeholder) or RollSize(stakeholder, 0, 0)
-            is_invited = not available and _is_invited(tx, group.id, number)
-            now[stakeholder] = RollSize(
-                stakeholder, size.seats + 1, size.available + available, size.invited + is_invited
-            )
+        polls.change(tx, poll.id, marks=places_as_json(places))
         rules = with_turnout(tx, poll, poll.opens_at, poll.closes_at, asked_at(tx, poll)).to_json()
         polls.change(tx, poll.id, roll=roll_as_json(tuple(now.values())), rules=json.dumps(rules))
         participants: list[Canonical] = [
