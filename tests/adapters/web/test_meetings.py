@@ -29,7 +29,7 @@ async def test_an_hour_takes_eight_presses_in_a_browser(site: Site) -> None:
         await ana.says(f'/meeting speak "{name}"')
     for name in ("ana", "Mary ⟦guest⟧", "Zoe ⟦guest⟧"):
         assert f"{name} speaks." in (await press("Next speaker")).said
-    assert "Zoe speaks." in (await amina.reads("/harmattan/M-1")).said, "also after a reload"
+    assert "Zoe ⟦guest⟧ speaks." in (await amina.reads("/harmattan/M-1")).said, "also after a reload"
     await press("Decide")
     assert "Posted: We plant trees" in (await press("Post call", **{"f-text": "We plant trees"})).said
     await press("2. The garden")
