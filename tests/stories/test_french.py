@@ -9,11 +9,12 @@ from pathlib import Path
 import pytest
 
 from bot.text.catalog import languages
+from commands.locales.missing import untranslated
 from commands.locales.update import read, texts_of, translations_of
 from tests.adapters.discord.fits import check_discord
 from tests.adapters.slack.fits import STORY_LANGUAGES, check_slack
 from tests.stories.month import MONTH, PAGES
-from tests.translations import COMPLETE, MadeUp, Ours, around, heard, lacks, page, written_out
+from tests.translations import MadeUp, Ours, heard, page, written_out
 from tests.world import World
 
 OTHERS = [language for language in languages() if language not in STORY_LANGUAGES]
@@ -28,10 +29,12 @@ def words(texts: Iterable[str]) -> set[str]:
 
 @pytest.fixture(scope="module")
 def english() -> set[str]:
-    """Words of our English texts that no French one has."""
+    """Words of our English texts that no French one has. Not those of texts that wait for their translation:
+    `make check` lists them."""
     messages = [message for message in read("fr") if message.id and not texts_of(message)[0].startswith("/")]
     french = words(form for message in messages for form in translations_of(message))
-    return words(text for message in messages for text in texts_of(message)) - french
+    waiting = words(text for texts in untranslated(("fr",)) for text in texts)
+    return words(text for message in messages for text in texts_of(message)) - french - waiting
 
 
 async def test_nobody_reads_an_english_word_in_a_month(
@@ -53,7 +56,3 @@ async def test_nobody_reads_an_english_word_in_a_month(
         if wrong := words((NOT_SAID.sub(" ", await page(world, address, "fr")),)) & english:
             found[address] = wrong
     assert found == {}
-    if made_up:
-        await around(made_up, world, PAGES)
-        missing = {language: lacks(language, made_up.read) for language in COMPLETE}
-        assert not any(missing.values()), missing
