@@ -40,7 +40,7 @@ def _grades(call: Call[Session], whole: Poll) -> tuple[Block, ...]:
     by_group: dict[str, dict[str, Grade]] = {}
     by_region: dict[str, dict[str, Grade]] = {}
     for part in every:
-        for vote in ballots.counts(call.tx, part.id, part.version):
+        for vote in ballots.counts(call.tx, part.id):
             given, group = grade(vote.choice, vote.ballots), by_group.setdefault(vote.stakeholder, {})
             overall[part.part] = overall.get(part.part, Grade()) + given
             group[part.part] = group.get(part.part, Grade()) + given
