@@ -3,26 +3,30 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from datetime import datetime
+from datetime import date, datetime
 from typing import Final
 
-from bot.boundary import Reply
-from bot.feature import Call
+from bot.boundary import Reply, View
+from bot.feature import Call, MessageContext
 from bot.moments.rules import Freq
 from bot.moments.zones import local, rules_of
 from bot.parse.schedule import Schedule
 from bot.refusals import malformed
 from bot.text import Code, Text
 from bot.text.catalog import translate
+from commands.meeting import views
 from commands.meeting.commands import Plan
 from commands.poll import api
 from storage import meetings
+from storage.groups import people
 from storage.meetings import TimeSearch
 from storage.session import Session
 
 MOST: Final = 25
 """Times to choose from."""
 ASKED = Text("When do we meet?")
+WHICH_HOUR: Final = "meeting hour"
+"""The message that asks for it. Its subject is the group and the poll."""
 
 
 def must_have_hour(call: Call[Session], schedule: Schedule) -> None:
@@ -45,14 +49,19 @@ def _must_be_one_moment(call: Call[Session], due: datetime) -> None:
         raise malformed("when", text, (Text("The first"), first), (Text("The second"), second))
 
 
-def times_to_choose(call: Call[Session], typed: Sequence[Schedule]) -> list[datetime]:
-    """Each once, in their order. A day without an hour has that of the next one: `thursday or friday 14:00`. Raises
+def times_to_choose(call: Call[Session], typed: Sequence[Schedule]) -> Sequence[date]:
+    """Each once, in their order. A day without an hour has that of the next one: `thursday or friday 14:00`.
+    Where none has an hour, they are whole days. Raises
     Refusal."""
     if any(each.rhythm for each in typed):
         raise malformed("when", Text("To choose from several times, leave out those that come again."))
-    zone, times, hour = call.reader.zone, set[datetime](), None
+    zone, times, hour = call.reader.zone, set[date](), None
+    are_days = not any(each.exact for each in typed)
     for schedule in reversed(typed):
         wall = schedule.due.astimezone(rules_of(zone))
+        if are_days:
+            times.add(wall.date())
+            continue
         if hour is None:
             must_have_hour(call, schedule)
         hour = wall.time() if schedule.exact else hour
@@ -62,7 +71,7 @@ def times_to_choose(call: Call[Session], typed: Sequence[Schedule]) -> list[date
     return sorted(times)
 
 
-def ask_members(call: Call[Session], command: Plan, times: Sequence[datetime]) -> Reply:
+def ask_members(call: Call[Session], command: Plan, times: Sequence[date]) -> Reply:
     """Posts the poll that finds the time. What the meeting is about waits for its end."""
     question = command.about_ or translate(ASKED.source, call.group.language)
     poll_key, reply = api.find_time(call, question, times)
@@ -75,6 +84,17 @@ def ask_members(call: Call[Session], command: Plan, times: Sequence[datetime]) -
     )
     meetings.keep_search(call.tx, search)
     return reply
+
+
+def ask_for_hour(context: MessageContext[Session]) -> View | None:
+    """Members chose a day. A meeting begins at an hour, so a facilitator plans it."""
+    tx, (group_id, _, poll_key) = context.tx, context.subject.partition("/")
+    found, search = api.found_time(tx, poll_key), meetings.time_search(tx, poll_key)
+    if found is None:
+        return None
+    about = search.about if search else title_of(found.question)
+    asked = views.which_hour(int(group_id), found.at, about, search.link if search else "")
+    return View(asked, people.group_of(tx, int(group_id)).reader)
 
 
 def title_of(question: str) -> str:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from difflib import SequenceMatcher
 
+from bot import gate
 from bot.blocks import Block, Heading, Paragraph
 from bot.feature import Call
 from bot.text import Bold, Text, Words
@@ -24,7 +25,7 @@ NAMED = 100
 def what_changed(call: Call[Session], poll: Poll) -> Iterable[Block]:
     """Part by part, with the comments that caused it. Nothing where members are asked first."""
     earlier = polls.by_id(call.tx, poll.follows) if poll.follows else None
-    if earlier is None:
+    if earlier is None or not gate.shows(call, "poll", earlier):
         return ()
     before, now = _parts(call.tx, earlier), _parts(call.tx, poll)
     changes = [

@@ -10,6 +10,7 @@ from zoneinfo import ZoneInfo
 from bot.charter_values import read_ratio
 from bot.feature import Call
 from bot.moments import Ambiguous, Purpose, Unreadable, read_moment
+from bot.moments.zones import local, rules_of
 from bot.parse.lists import read_list
 from bot.parse.tokenizer import join_list
 from bot.refusals import Fault, Refusal
@@ -21,13 +22,15 @@ from commands.poll.rules.houses import read_ways
 from commands.poll.rules.methods import Method
 from commands.poll.rules.results import Result
 from commands.poll.rules.scores import is_mark
-from commands.poll.rules.slots import STAMP, Answer, moment, suggest
+from commands.poll.rules.slots import Answer, is_day, moment, stamp_of, suggest
 from commands.poll.rules.terms import LEAST_SECRET, Counting, RollSize, Rules, roll_total
 from commands.poll.rules.thresholds import BadFraction, Threshold
 from storage.groups import people
 from storage.polls import ballots
 from storage.polls.polls import Poll
 from storage.session import Session
+
+_MOST_OF_A_DAY = timedelta(hours=22)
 
 
 def rules_of_method(bounds: Bounds, method: Method, command: Open, faults: list[Fault]) -> dict[str, Any]:
@@ -131,21 +134,25 @@ def check_reach(rules: Rules, roll: Sequence[RollSize]) -> None:
 def moments(
     call: Call[Session], options: Sequence[str], opens_at: datetime, faults: list[Fault]
 ) -> tuple[str, ...]:
-    """The answers of a search for a meeting time as moments, in order, read in the zone of the person who asks."""
+    """The answers of a search for a meeting time as moments or whole days, in order, read on the asker's clock."""
     read: set[str] = set()
     for typed in options:
         try:
-            at = read_moment(typed, now=call.at, zone=call.reader.zone, language=call.reader.language).at
+            stamp = _stamp(call, typed, call.at)
         except (Ambiguous, Unreadable):
             example = Code(Text('options:"3 march 14:00 | 4 march 09:00"'))
             text = Text(
                 "“{typed}” is no clear time. Write day and hour: {example}", typed=typed, example=example
             )
         else:
-            read.add(at.strftime(STAMP))
-            if at > opens_at:
+            read.add(stamp)
+            if moment(stamp) > opens_at:
                 continue
-            text = Text("{moment} has passed before the poll opens. Choose a later time.", moment=at)
+            text = Text(
+                "{moment} has passed before the poll opens. Choose a later time.", moment=moment(stamp)
+            )
+            if is_day(stamp):
+                text = Text("“{typed}” is too soon for a poll. Choose a later day.", typed=typed)
         faults.append(Fault("options", text))
         return ()
     return tuple(sorted(read))
@@ -165,22 +172,38 @@ def times_as_numbers(call: Call[Session], options: Sequence[str], typed: str) ->
     return join_list(items)
 
 
+def _span(call: Call[Session], typed: str, now: datetime) -> tuple[datetime, datetime]:
+    """The first and the last moment that is meant. Raises Ambiguous and Unreadable."""
+    zone, language = call.reader.zone, call.reader.language
+    first, last = (
+        read_moment(typed, now=now, zone=zone, language=language, purpose=purpose).at
+        for purpose in (Purpose.FIRST_DAY, Purpose.END)
+    )
+    return min(first, last), max(first, last)
+
+
+def _stamp(call: Call[Session], typed: str, now: datetime) -> str:
+    """A day without an hour is the whole day. Raises as `_span`."""
+    first, last = _span(call, typed, now)
+    return stamp_of(
+        last.astimezone(rules_of(call.reader.zone)).date() if last - first > _MOST_OF_A_DAY else last
+    )
+
+
 def _options_at(call: Call[Session], options: Sequence[str], typed: str) -> list[int]:
     """The numbers of the options at this moment, or on this day. `monday` is the first one that the poll offers."""
-    reader, purposes, before = (
-        call.reader,
-        (Purpose.START, Purpose.END),
-        moment(options[0]) - timedelta(days=1),
-    )
+    before = moment(options[0]) - timedelta(days=1)
+    if is_day(options[0]):
+        before = local(before.replace(tzinfo=None), call.reader.zone)
     try:
-        times = [
-            read_moment(typed, now=before, zone=reader.zone, language=reader.language, purpose=purpose).at
-            for purpose in purposes
-        ]
+        (since, until), day = _span(call, typed, before), _stamp(call, typed, before)
     except (Ambiguous, Unreadable):
         return []
-    since, until = min(times), max(times)
-    return [number for number, stamp in enumerate(options, 1) if since <= moment(stamp) <= until]
+    return [
+        number
+        for number, stamp in enumerate(options, 1)
+        if (stamp == day if is_day(stamp) else since <= moment(stamp) <= until)
+    ]
 
 
 def with_suggested_time(tx: Session, poll: Poll, rules: Rules, result: Result) -> Result:

@@ -62,7 +62,7 @@ def page(web: Web | None, poll: Poll, group: Group) -> str:
 
 def show(call: Call[Session], poll: Poll) -> Reply:
     """All that there is to know of it, in a chat and on its page."""
-    details = details_of(call.tx, poll, call.group)
+    details = details_of(call.tx, poll, call.group, public=call.is_outside)
     within = call.registry.within(call, "poll", poll)
     parts = polls.parts(call.tx, poll.id) if poll.parts else ()
     comes_by_mail = call.is_page and call.web is not None and call.web.mails

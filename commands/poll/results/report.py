@@ -19,7 +19,7 @@ from storage.session import Session
 def on_parts(call: Call[Session], details: Details) -> tuple[Block, ...]:
     """One table, then each part with its outcome, and what people said of it."""
     tx, whole = call.tx, details.poll
-    outcomes = outcomes_of_parts(tx, whole, public=call.is_public)
+    outcomes = outcomes_of_parts(tx, whole, public=call.is_outside)
     discussed = {each.poll_id for each in objections.of_poll(tx, whole.id)} | {*contests.parts(tx, whole.id)}
     reports = [
         PartReport(
@@ -47,7 +47,7 @@ def _grades(call: Call[Session], whole: Poll) -> tuple[Block, ...]:
     for number, region, choice, people in parts.votes_by_region(call.tx, whole.id):
         there = by_region.setdefault(region, {})
         there[number] = there.get(number, Grade()) + grade(choice, people)
-    return grades.shown(every, overall, by_group, by_region, public=call.is_public)
+    return grades.shown(every, overall, by_group, by_region, public=call.is_outside)
 
 
 def listed(call: Call[Session], whole: Poll, page: int) -> tuple[Block, ...]:

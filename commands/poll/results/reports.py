@@ -17,6 +17,7 @@ from commands.poll.rules.methods import Method
 from commands.poll.rules.verdict import Case
 from commands.poll.values import CARD, Outcome, State
 from commands.poll.voting.participation import silent_groups
+from storage.groups import people
 from storage.polls import comments, over, poll_reports, polls
 from storage.polls.polls import Poll
 from storage.session import Session
@@ -79,7 +80,7 @@ def topics(context: ReportContext[Session]) -> Iterable[Item]:
     for row in over.news(context.tx, context.group.id, context.since):
         poll = row.poll
         if poll.state == State.CLOSED and row.decision is None:
-            outcome = outcome_of(context.tx, row)
+            outcome = outcome_of(context.tx, row, public=context.group.public_from is not None)
             if _had_too_few(outcome) or (outcome.result and outcome.result.verdict.case is Case.TIE):
                 yield Item(
                     poll.ended_at or poll.closes_at, outcome.full, title=poll.question, about=poll.short
@@ -115,8 +116,9 @@ def minutes_of_closed(tx: Session, group_id: int, short: str, name: str) -> Minu
 
 
 def minutes_line(tx: Session, poll: Poll) -> MinutesLine:
-    """What became of it, for the minutes of a meeting. It counts as a decision only if the group has one."""
-    outcome = outcome_of(tx, poll)
+    """What became of it, for the minutes of a meeting. It counts as a decision only if the group has one. Where
+    the public reads minutes, all read the same of it."""
+    outcome = outcome_of(tx, poll, public=people.group_of(tx, poll.group_id).public_from is not None)
     text = Text("{result} {question}", result=outcome.full, question=poll.question)
     is_decision = bool(outcome.decision) and outcome.adopted is not None
     return MinutesLine(text, poll.short, Result.DECISION if is_decision else None)

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import replace
-from datetime import UTC, datetime
+from datetime import UTC, date, datetime, time
 from fractions import Fraction
 from typing import Final
 
@@ -23,7 +23,19 @@ STAMP: Final = "%Y-%m-%dT%H:%MZ"
 """How a moment is written as an option: it means one instant, and sorts by time."""
 
 
+def stamp_of(at: date) -> str:
+    """A moment as an option; or a whole day, which is the same day for readers in each zone."""
+    return f"{at.astimezone(UTC):{STAMP}}" if isinstance(at, datetime) else at.isoformat()
+
+
+def is_day(stamp: str) -> bool:
+    return "T" not in stamp
+
+
 def moment(stamp: str) -> datetime:
+    """Of a whole day, its noon in UTC."""
+    if is_day(stamp):
+        return datetime.combine(date.fromisoformat(stamp), time(12), UTC)
     return datetime.strptime(stamp, STAMP).replace(tzinfo=UTC)
 
 
@@ -60,7 +72,7 @@ def suggest(
     people = tuple(answers)
     if not people:
         return result
-    times = [_slot(f"#{number}", moment(stamp), people, clock) for number, stamp in enumerate(options, 1)]
+    times = [_slot(f"#{number}", stamp, people, clock) for number, stamp in enumerate(options, 1)]
     possible = [each for each in times if each[0].yes + each[0].maybe]
     half = [each for each in possible if 2 * (each[0].yes + each[0].maybe) >= len(people)]
     best = min(half or possible, key=_burden, default=None)
@@ -70,13 +82,14 @@ def suggest(
 
 
 def _slot(
-    option: str, at: datetime, answers: Sequence[Answer], clock: Callable[[datetime, str], datetime]
+    option: str, stamp: str, answers: Sequence[Answer], clock: Callable[[datetime, str], datetime]
 ) -> tuple[Slot, Fraction]:
     """The moment, and how large a share of the most burdened region has night then."""
     people: Counter[str] = Counter()
     burdened: Counter[str] = Counter()
     marks: Counter[int] = Counter()
-    unsocial = {zone: is_unsocial(clock(at, zone)) for zone in {answer.zone for answer in answers}}
+    zones = {answer.zone for answer in answers}
+    unsocial = {zone: not is_day(stamp) and is_unsocial(clock(moment(stamp), zone)) for zone in zones}
     for answer in answers:
         people[answer.region] += 1
         burdened[answer.region] += unsocial[answer.zone]

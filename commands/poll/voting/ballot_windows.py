@@ -19,7 +19,7 @@ from commands.poll.rules.methods import Method
 from commands.poll.rules.options import BadChoice
 from commands.poll.rules.rankings import tiers_of
 from commands.poll.rules.scores import LEVELS, marks_of
-from commands.poll.rules.slots import is_unsocial, moment
+from commands.poll.rules.slots import is_day, is_unsocial, moment
 from commands.poll.rules.terms import read_rules
 from commands.poll.values import Reasons, Visibility
 from commands.poll.views import words
@@ -209,7 +209,7 @@ def _times(poll: Poll, chosen: str, zone: str) -> tuple[Field, ...]:
         )
 
     suits = _ticks("choice yes", Text("These suit me"), offered("yes"), split_list(chosen))
-    hint = Text("Your time: {city}.", city=City(zone))
+    hint = None if all(map(is_day, poll.options)) else Text("Your time: {city}.", city=City(zone))
     return (
         replace(suits, hint=hint),
         _ticks("choice maybe", Text("Possible, but not ideal"), offered("maybe"), split_list(chosen)),
@@ -217,4 +217,4 @@ def _times(poll: Poll, chosen: str, zone: str) -> tuple[Field, ...]:
 
 
 def _at_night(stamp: str, zone: str) -> bool:
-    return is_unsocial(moment(stamp).astimezone(rules_of(zone)))
+    return not is_day(stamp) and is_unsocial(moment(stamp).astimezone(rules_of(zone)))
