@@ -20,10 +20,15 @@ from tests.adapters.discord import allowed
 from tests.adapters.slack.fits import STORY_LANGUAGES
 
 
+def components_of(view: discord.ui.View | discord.ui.LayoutView) -> list[dict[str, Any]]:
+    base: discord.ui.view.BaseView = view  # Only there it has types.
+    return base.to_components()
+
+
 def body_of(view: discord.ui.LayoutView, mentions: discord.AllowedMentions | None = None) -> dict[str, Any]:
     """The message that discord.py makes of it."""
     pinged = (mentions or discord.AllowedMentions.none()).to_dict()
-    return {"flags": 1 << 15, "components": view.to_components(), "allowed_mentions": pinged}
+    return {"flags": 1 << 15, "components": components_of(view), "allowed_mentions": pinged}
 
 
 def check_discord(
