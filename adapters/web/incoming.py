@@ -1,4 +1,5 @@
-"""E-mails that come in: who wrote one, what it answers, and the writer's own words. It may be broken, or a lie."""
+"""E-mails that come in: who wrote one, what it answers, and the writer's own words. It may be broken, or a lie. Only the
+process of `mail_reader.py` calls `read`: nobody can tell how long a hostile e-mail takes."""
 
 from __future__ import annotations
 
@@ -8,35 +9,48 @@ from email import message_from_bytes
 from email.header import decode_header, make_header
 from email.message import Message
 from email.utils import getaddresses
-from html.parser import HTMLParser
+from hashlib import sha256
 from itertools import islice
 from typing import Any, Final
 
+from adapters.web.quotes import html_as_text, own_words
+from bot.addresses import LONGEST_MAIL, mail_address
 from bot.frozen import frozen
 
 MOST: Final = 256 * 1024
 """Bytes that are read. The text comes before what is attached."""
-LONGEST: Final = 2000
-"""Characters of a text that are read."""
 _PARTS, _DEEP = 20, 5
 """Parts of an e-mail that are looked at, and how deep they may lie in each other."""
-_ID: Final = re.compile(r"<([^<>@\s]{1,200})@([^<>@\s]{1,255})>")
+_NAMED, _NAME = 20, 80
+"""Addresses or Message-IDs of one kind that are kept, and characters of a name."""
+_ID: Final = re.compile(r"<([!-;=?A-~]{1,200})@([!-;=?A-~]{1,255})>")
 _CONTAINERS: Final = re.compile(rb"(?im)^content-type:\s*(?:multipart|message)/")
-_LINE: Final = re.compile(r"\s*[-_]{5,}|-- ?$")
-"""Above a signature, or what was answered."""
-_WRAPPED: Final = 60
-"""Characters of a line that goes on in the next one."""
-_BREAKS: Final = frozenset(
-    "address blockquote br dd div dt h1 h2 h3 h4 h5 h6 hr li p pre table td tr".split()
+_AUTOMATIC: Final = ("X-Autoreply", "X-Autorespond", "X-Autoresponder", "X-Vacation", "X-AutoReply-From")
+"""Headers that some programs write in place of `Auto-Submitted`."""
+_AWAY_SUBJECT: Final = re.compile(
+    r"(?i)(?:^(?:\[[^\]]*\]\s*)?|[(\[])(?:auto(?:matic|mated)?[ -]?(?:reply|response)|auto:|out of (?:the )?office"
+    r"|on (?:vacation|holiday|leave)|vacation|away from|abwesen|automatische antwort|automatisch antwoord|absence"
+    r"|réponse automatique|respuesta automática|resposta automática|risposta automatica|fuera de la oficina"
+    r"|автоответ|автоматический ответ|رد تلقائي|自动回复|自動返信)"
 )
-_UNSEEN: Final = frozenset(("head", "script", "style", "title"))
+"""Before our own subject, or in brackets behind it."""
+_AWAY_TEXT: Final = re.compile(
+    r"(?i)(?:I am|I[’']m|I will be) (?:currently |now )?(?:out of (?:the )?office|away|travell?ing"
+    r"|on (?:\w+ )?(?:holiday|vacation|leave))|this is an automat|je suis (?:actuellement )?(?:absent|en congé)"
+    r"|estoy (?:fuera de la oficina|de vacaciones)|estou (?:de férias|ausente)|я в отпуске|أنا في إجازة|我正在休假"
+)
+_GOES_ON: Final = re.compile(r"(?i)\b(?:but|however|object|agree|support|mais|pero|mas|но|لكن)\b|但")
+"""A person who is away, and answers all the same."""
+_AWAY_WITHIN: Final = 120
+"""Characters at the beginning of a text."""
 
 
 @frozen
 class Incoming:
-    """An e-mail as far as we can tell. `id` is its Message-ID: the same where it comes twice."""
+    """An e-mail as far as we can tell. Nothing in it is longer than a comment."""
 
     id: str
+    """Its Message-ID, or one that we make of its bytes: the same where it comes twice."""
     answers: tuple[str, ...]
     """The marks of e-mails of ours that it names, the one that it answers first."""
     sender: str
@@ -46,6 +60,11 @@ class Incoming:
     """It is never a vote, and never answered (RFC 3834)."""
     is_automatic: bool
     """The same for a post on a mailing list: those come by machines, but people write them."""
+    seems_away: bool
+    """No header says so, but it reads like a holiday reply."""
+    from_list: bool
+    is_report: bool
+    """Of delivery (RFC 3464). It names our e-mail in its body."""
     sent_to: tuple[str, ...]
     """Among them may be a mailing list."""
     writers: tuple[tuple[str, str], ...]
@@ -53,59 +72,49 @@ class Incoming:
     is_forged: bool
     """The server that took it knows that the sender is wrong. That it says nothing proves nothing."""
     failed: bool
-    """It reports that an e-mail did not arrive, and never will (RFC 3464)."""
+    """It reports that an e-mail did not arrive, and never will."""
     text: str
     """What its writer wrote: first the line that may be an answer."""
     has_files: bool
 
 
-def marks(text: str, domain: str) -> tuple[str, ...]:
-    """The marks of our own e-mails that are named there."""
-    ours = (mark for mark, where in _ID.findall(text) if where.casefold() == domain.casefold())
-    return tuple(dict.fromkeys(ours))
-
-
-def concerns_us(head: bytes, domain: str) -> bool:
-    """Whether an e-mail with these headers answers one of ours, may report that one did not arrive, or comes from a
-    mailing list."""
-    mail = message_from_bytes(head)
-    return bool(_answered(mail, domain)) or mail.get_content_type() == "multipart/report" or "List-Id" in mail
-
-
-def _answered(mail: Message, domain: str) -> tuple[str, ...]:
-    named = " ".join((*_all(mail, "In-Reply-To"), *reversed(" ".join(_all(mail, "References")).split())))
-    return marks(named, domain)
+def marks(text: str, us: str) -> tuple[str, ...]:
+    """The marks of our own e-mails that are named there. `us`: the address from which they come."""
+    domain = us.rpartition("@")[2].casefold()
+    ours = (mark for mark, where in _ID.findall(text) if where.casefold() == domain)
+    return tuple(dict.fromkeys(ours))[:_NAMED]
 
 
 def read(raw: bytes, us: str) -> Incoming:
-    """`us`: the address from which our e-mails come. Raises ValueError for what cannot be read."""
-    domain = us.rpartition("@")[2]
+    """Of a whole e-mail, or of its headers. Raises ValueError for parts that lie too deep, and whatever the standard
+    library raises for a broken one."""
     if len(_CONTAINERS.findall(raw, 0, MOST)) > _PARTS:  # Each lies in the one before.
         raise ValueError("a broken e-mail")
-    try:
-        mail = message_from_bytes(raw[:MOST])
-        parts = [*islice(_parts(mail), _PARTS)]
-    except (RecursionError, LookupError, AttributeError, TypeError) as broken:
-        raise ValueError("a broken e-mail") from broken
+    mail = message_from_bytes(raw[:MOST])
+    parts = [*islice(_parts(mail), _PARTS)]
     senders = getaddresses(_all(mail, "From"))
     name, sender = senders[0] if len(senders) == 1 else ("", "")
     report = mail.get_content_type() == "multipart/report"
     told = _told(mail) if report else ""
-    answered = _answered(mail, domain)
+    named = " ".join((*_all(mail, "In-Reply-To"), *reversed(" ".join(_all(mail, "References")).split())))
+    own_id = _ID.search(" ".join(_all(mail, "Message-ID")))
+    text, is_automatic = own_words(_written(parts), us), report or _is_automatic(mail)
+    writers = ((name, _valid(each)) for name, each in getaddresses(_written_by(mail))[:_NAMED])
     return Incoming(
-        id=next((found[0] for found in _ID.finditer(" ".join(_all(mail, "Message-ID")))), ""),
-        answers=answered or marks(told, domain),
-        sender=sender.strip(),
-        name=_decoded(name),
-        by_machine=report or _by_machine(mail),
-        is_automatic=report or _is_automatic(mail),
-        sent_to=tuple(_addresses(mail, "List-Post", "To", "Cc")),
-        writers=tuple(
-            (_decoded(name), each) for name, each in getaddresses(_written_by(mail)) if "@" in each
-        ),
+        id=own_id[0] if own_id else f"<{sha256(raw).hexdigest()[:24]}@unknown.invalid>",
+        answers=marks(named, us) or marks(told, us),
+        sender=_valid(sender),
+        name=_printable(name),
+        by_machine=is_automatic or any(name in mail for name in ("List-Id", "Precedence", "Resent-From")),
+        is_automatic=is_automatic,
+        seems_away=bool(_AWAY_TEXT.search(text, 0, _AWAY_WITHIN)) and not _GOES_ON.search(text),
+        from_list="List-Id" in mail,
+        is_report=report,
+        sent_to=tuple(islice(_addresses(mail, "List-Post", "To", "Cc"), _NAMED)),
+        writers=tuple((_printable(name), each) for name, each in writers if each),
         is_forged=len(senders) != 1 or any(map(_fails, _all(mail, "Authentication-Results"))),
         failed=bool(re.search(r"(?im)^action:\s*failed", told) and re.search(r"(?im)^status:\s*5", told)),
-        text=own_words(_written(parts), us)[:LONGEST],
+        text=text,
         has_files=any(part.get_filename() for part in parts) or len(raw) > MOST,
     )
 
@@ -121,6 +130,18 @@ def _decoded(text: str) -> str:
         return text
 
 
+def _printable(name: str) -> str:
+    return "".join(filter(str.isprintable, " ".join(_decoded(name).split())))[:_NAME]
+
+
+def _valid(address: str) -> str:
+    """Empty for what is no address."""
+    try:
+        return mail_address(address[: LONGEST_MAIL + 1])
+    except ValueError:
+        return ""
+
+
 def _fails(result: str) -> bool:
     return re.search(r"(?i)\bdmarc\s*=\s*fail\b", result) is not None
 
@@ -134,17 +155,21 @@ def _addresses(mail: Message, *names: str) -> Iterator[str]:
         for _, address in getaddresses(
             [re.sub(r"(?i)<mailto:([^>?]*)[^>]*>", r"<\1>", each) for each in _all(mail, name)]
         ):
-            yield address.casefold()
+            if valid := _valid(address):
+                yield valid.casefold()
 
 
 def _is_automatic(mail: Message) -> bool:
-    return any(value.partition(";")[0].strip().lower() != "no" for value in _all(mail, "Auto-Submitted"))
+    def says(name: str) -> set[str]:
+        return {value.partition(";")[0].strip().lower() for value in _all(mail, name)}
 
-
-def _by_machine(mail: Message) -> bool:
-    automatic = _is_automatic(mail)
-    nobody = any(value.strip() == "<>" for value in _all(mail, "Return-Path"))
-    return automatic or nobody or any(name in mail for name in ("List-Id", "Precedence", "Resent-From"))
+    return bool(
+        says("Auto-Submitted") - {"no"}
+        or "<>" in says("Return-Path")
+        or "auto_reply" in says("Precedence")
+        or any(name in mail for name in _AUTOMATIC)
+        or _AWAY_SUBJECT.search(_decoded(str(mail.get("Subject", ""))[:1000]))
+    )
 
 
 def _parts(mail: Message, depth: int = 0) -> Iterator[Message]:
@@ -161,8 +186,9 @@ def _body(part: Message) -> str:
     payload: Any = part.get_payload(decode=True)
     written = payload if isinstance(payload, bytes) else b""
     try:
-        return written.decode(part.get_content_charset() or "utf-8", "replace")
-    except LookupError:
+        # Some character sets can give halves of letters, which no database takes.
+        return written.decode(part.get_content_charset() or "utf-8", "replace").encode().decode()
+    except (LookupError, ValueError):
         return written.decode("utf-8", "replace")
 
 
@@ -179,89 +205,5 @@ def _written(parts: list[Message]) -> str:
     for kind in ("text/plain", "text/html"):
         for part in parts:
             if part.get_content_type() == kind and part.get_filename() is None:
-                return _body(part) if kind == "text/plain" else _shown(_body(part))
+                return _body(part) if kind == "text/plain" else html_as_text(_body(part))
     return ""
-
-
-# The writer's own words
-
-
-def own_words(text: str, us: str) -> str:
-    """Without what is quoted, the line above that, and the signature. Each paragraph is one line."""
-    lines, own = text.replace("\r\n", "\n").split("\n"), list[str]()
-    for number, line in enumerate(lines):
-        if line.lstrip().startswith(">"):
-            _drop_attribution(own)
-        elif _LINE.match(line) and any(map(str.strip, own)):
-            break
-        elif us.casefold() in line.casefold():  # "From: Convenor <…>", in any language
-            if not _is_quoted_below(lines[number + 1 :]):
-                break
-        else:
-            own.append(line)
-    return _unwrapped(own)
-
-
-def _drop_attribution(own: list[str]) -> None:
-    """ "On Monday, Convenor wrote:" is not theirs, also where it takes two lines."""
-    end = len(own)
-    while end and not own[end - 1].strip():
-        end -= 1
-    if end and own[end - 1].rstrip().endswith((":", "：")):
-        start = end - 1
-        if start and len(own[start]) < _WRAPPED // 3 and len(own[start - 1]) > _WRAPPED // 2:
-            start -= 1
-        del own[start:]
-
-
-def _is_quoted_below(lines: list[str]) -> bool:
-    below = [line for line in lines if line.strip()][:2]
-    return any(line.lstrip().startswith(">") for line in below)
-
-
-def _unwrapped(lines: list[str]) -> str:
-    whole: list[str] = []
-    goes_on = False
-    for line in lines:
-        if goes_on and line.strip():
-            whole[-1] += f" {line.strip()}"
-        else:
-            whole.append(line.strip())
-        goes_on = bool(line.strip()) and (len(line) >= _WRAPPED or line.endswith(" "))
-    return "\n".join(filter(None, whole))
-
-
-class _Page(HTMLParser):
-    """An e-mail that is a page, as plain text."""
-
-    def __init__(self) -> None:
-        super().__init__()
-        self.lines: list[str] = [""]
-        self._quoted = self._unseen = 0
-
-    def handle_starttag(self, tag: str, attrs: object) -> None:
-        self._quoted += tag == "blockquote"
-        self._unseen += tag in _UNSEEN
-        self._break(tag)
-
-    def handle_endtag(self, tag: str) -> None:
-        self._break(tag)
-        self._quoted = max(self._quoted - (tag == "blockquote"), 0)
-        self._unseen = max(self._unseen - (tag in _UNSEEN), 0)
-
-    def handle_data(self, data: str) -> None:
-        if self._unseen:
-            return
-        if self._quoted and not self.lines[-1] and data.strip():
-            self.lines[-1] = "> "
-        self.lines[-1] += re.sub(r"\s+", " ", data)
-
-    def _break(self, tag: str) -> None:
-        if tag in _BREAKS:
-            self.lines.append("")
-
-
-def _shown(html: str) -> str:
-    page = _Page()
-    page.feed(html)
-    return "\n".join(line.strip() for line in page.lines)

@@ -1,23 +1,24 @@
 """The mailbox in which answers arrive, read by IMAP. Headers come first: what answers none of our e-mails stays there,
-unread. What was dealt with is deleted, since votes should not lie in a mailbox."""
+unread. What was dealt with is deleted, since votes should not lie in a mailbox. What could not be read
+gets a flag, and is not tried again while it has it."""
 
 from __future__ import annotations
 
 import asyncio
 import logging
 import socket
-from collections.abc import Awaitable, Callable, Iterator
+from collections.abc import Callable, Coroutine, Iterator
 from contextlib import contextmanager, suppress
 from datetime import datetime, timedelta
+from enum import Enum, auto
 from imaplib import IMAP4
 from threading import Event
 from time import monotonic, sleep
 from typing import TYPE_CHECKING, Final
 from urllib.parse import unquote, urlsplit
 
-from adapters.web.incoming import MOST, concerns_us
+from adapters.web.incoming import MOST
 from bot.ports import Clock, Unavailable
-from bot.refusals import GatewayError
 
 if TYPE_CHECKING:
     from imap_tools import BaseMailBox
@@ -35,27 +36,41 @@ AGAIN: Final = 60.0
 RECENT: Final = timedelta(days=60)
 """Older e-mails are not looked at."""
 
-Take = Callable[[bytes], Awaitable[bool]]
-"""Deals with an e-mail. False: it stays in the mailbox."""
+
+class Handling(Enum):
+    """What becomes of an e-mail."""
+
+    LEAVE = auto()
+    """It is for people who read that mailbox."""
+    READ = auto()
+    """Its headers do not say enough."""
+    DELETE = auto()
+    SET_ASIDE = auto()
+
+
+Take = Callable[[bytes, bool], Coroutine[None, None, Handling]]
+"""(e-mail, whether it is more than its headers): deals with it."""
 
 
 class Mailbox:
-    """Reads in a thread of its own. `us`: the address from which our e-mails come."""
+    """Reads in a thread of its own."""
 
-    def __init__(self, url: str, us: str, clock: Clock) -> None:
-        self._url, self._domain, self._clock = url, us.rpartition("@")[2], clock
+    def __init__(self, url: str, clock: Clock) -> None:
+        self._url, self._clock = url, clock
         self._open: BaseMailBox | None = None
         self._ends = Event()
         self.trouble = ""
         """Why nothing is read now."""
+        self.set_aside = 0
+        """How many e-mails, since we started."""
 
     async def run(self, take: Take) -> None:
         """Until it is cancelled. What goes wrong is tried again."""
         loop = asyncio.get_running_loop()
-        expected: tuple[type[Exception], ...] = (*faults(), GatewayError, Unavailable)
+        expected: tuple[type[Exception], ...] = (*faults(), Unavailable)
 
-        def taken(raw: bytes) -> bool:
-            return asyncio.run_coroutine_threadsafe(_whole(take, raw), loop).result()
+        def taken(raw: bytes, is_whole: bool) -> Handling:
+            return asyncio.run_coroutine_threadsafe(take(raw, is_whole), loop).result()
 
         try:
             while True:
@@ -84,15 +99,21 @@ class Mailbox:
             with suppress(OSError):
                 self._open.client.sock.shutdown(socket.SHUT_RDWR)
 
-    def _read(self, taken: Callable[[bytes], bool]) -> None:
+    def _read(self, taken: Callable[[bytes, bool], Handling]) -> None:
         with opened(self._url) as box:
             self._open, last = box, 0
             idles = b"IDLE" in box.client.capability()[1][0].split()  # Only now it says all.
             while not self._ends.is_set():
                 box.client.response("EXISTS")  # What was told until now.
-                for uid, head in _heads(box, last, self._clock.now()):
-                    if concerns_us(head, self._domain) and taken(_start(box, uid)):
+                for uid in _new(box, last, self._clock.now()):
+                    handling = taken(_fetched(box, uid, "HEADER"), False)
+                    if handling is Handling.READ:
+                        handling = taken(_fetched(box, uid, ""), True)
+                    if handling is Handling.DELETE:
                         box.delete(str(uid))
+                    elif handling is Handling.SET_ASIDE:
+                        box.flag(str(uid), "\\Flagged", True)
+                        self.set_aside += 1
                     last = uid
                 self.trouble = ""
                 if box.client.response("EXISTS")[1] != [None]:
@@ -101,10 +122,6 @@ class Mailbox:
                     _wait(box)
                 else:
                     self._ends.wait(WITHOUT_IDLE)
-
-
-async def _whole(take: Take, raw: bytes) -> bool:
-    return await take(raw)
 
 
 def faults() -> tuple[type[Exception], ...]:
@@ -167,21 +184,15 @@ def _wait(box: BaseMailBox) -> None:
     box.idle.stop()  # type: ignore[no-untyped-call]
 
 
-def _heads(box: BaseMailBox, last: int, now: datetime) -> Iterator[tuple[int, bytes]]:
-    """The headers of what came after the e-mail with the number `last`. Nothing is marked as read."""
+def _new(box: BaseMailBox, last: int, now: datetime) -> list[int]:
+    """The numbers of the e-mails that came after the one with the number `last`."""
     from imap_tools import AND, U
 
-    new = AND(date_gte=(now - RECENT).date(), uid=U(str(last + 1), "*"))
-    for uid in sorted(int(each) for each in box.uids(new)):
-        if uid > last:  # The last one is always among them.
-            yield uid, _fetched(box, uid, "BODY.PEEK[HEADER]")
+    new = AND(date_gte=(now - RECENT).date(), uid=U(str(last + 1), "*"), flagged=False)
+    return sorted(uid for uid in map(int, box.uids(new)) if uid > last)  # The last one is always among them.
 
 
-def _start(box: BaseMailBox, uid: int) -> bytes:
-    """As much as we read of an e-mail."""
-    return _fetched(box, uid, f"BODY.PEEK[]<0.{MOST + 1}>")
-
-
-def _fetched(box: BaseMailBox, uid: int, what: str) -> bytes:
-    _, answer = box.client.uid("FETCH", str(uid), f"({what})")
+def _fetched(box: BaseMailBox, uid: int, section: str) -> bytes:
+    """As much of it as we read. Nothing is marked as read. Empty: another instance has dealt with it."""
+    _, answer = box.client.uid("FETCH", str(uid), f"(BODY.PEEK[{section}]<0.{MOST + 1}>)")
     return next((bytes(each[1]) for each in answer if isinstance(each, tuple)), b"")

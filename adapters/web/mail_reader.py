@@ -1,0 +1,105 @@
+"""Reads e-mails in a process of its own, which has little time and memory for each. So a hostile e-mail holds up no
+vote, whatever it makes a parser do. Each request is a length and so many bytes, and each answer a line of JSON."""
+
+from __future__ import annotations
+
+import asyncio
+import json
+import os
+import resource
+import signal
+import sys
+from asyncio.subprocess import DEVNULL, PIPE, Process
+from contextlib import suppress
+from dataclasses import astuple
+from typing import Any, Final
+
+from adapters.web import incoming
+from adapters.web.incoming import Incoming
+
+SECONDS: Final = 1.0
+"""Of the processor, for one e-mail. A long and honest one takes a tenth."""
+MEMORY: Final = 512 * 1024 * 1024
+"""Bytes for the whole process."""
+PATIENCE: Final = 60.0
+"""Seconds on the clock. If the process is silent so long, the machine is at fault, and not the e-mail."""
+_LINE: Final = 1024 * 1024
+"""Bytes of an answer at most."""
+
+
+class Unreadable(Exception):
+    """An e-mail is broken, or takes too much time or memory."""
+
+
+class MailReader:
+    """Starts its process with the first e-mail, and again after one that ended it. `us`: the address from which our
+    e-mails come."""
+
+    def __init__(self, us: str, seconds: float = SECONDS) -> None:
+        self._words = sys.executable, "-P", "-m", __name__, us, str(seconds)
+        self._process: Process | None = None
+
+    async def read(self, raw: bytes) -> Incoming:
+        """One at a time. Raises Unreadable, and OSError where the process does not work."""
+        try:
+            async with asyncio.timeout(PATIENCE):
+                line = await self._ask(raw)
+        except BaseException:
+            await self.close()  # Its answer would be taken for that to the next e-mail.
+            raise
+        if not line:
+            await self.close()
+        if not line or (values := json.loads(line)) is None:
+            raise Unreadable
+        return Incoming(*_tuples(values))
+
+    async def _ask(self, raw: bytes) -> bytes:
+        is_new = self._process is None or self._process.returncode is not None
+        if self._process is None or is_new:
+            # It is told none of our secrets.
+            given = {"PYTHONPATH": os.pathsep.join(map(os.path.abspath, sys.path))}
+            self._process = await asyncio.create_subprocess_exec(
+                *self._words, stdin=PIPE, stdout=PIPE, stderr=DEVNULL, env=given, limit=_LINE
+            )
+        asks, answers = self._process.stdin, self._process.stdout
+        assert asks is not None
+        assert answers is not None
+        if is_new and not await answers.readline():
+            raise OSError("the process that reads e-mails does not start")
+        asks.write(len(raw).to_bytes(4) + raw)
+        await asks.drain()
+        return await answers.readline()
+
+    async def close(self) -> None:
+        process, self._process = self._process, None
+        if process is not None:
+            with suppress(ProcessLookupError):
+                process.kill()
+            await process.communicate(b"")
+
+
+def _tuples(value: Any) -> Any:
+    return tuple(map(_tuples, value)) if isinstance(value, list) else value
+
+
+def _serve(us: str, seconds: float) -> None:
+    """Until nobody asks any more."""
+    os.nice(10)
+    with suppress(ValueError):  # macOS knows no such limit.
+        resource.setrlimit(resource.RLIMIT_AS, (MEMORY, MEMORY))
+    answer: object = "ready"
+    while True:
+        sys.stdout.write(f"{json.dumps(answer)}\n")
+        sys.stdout.flush()
+        if not (length := sys.stdin.buffer.read(4)):
+            return
+        raw = sys.stdin.buffer.read(int.from_bytes(length))
+        signal.setitimer(signal.ITIMER_PROF, seconds)  # Its signal ends the process, also in the midst of C.
+        answer = None
+        with suppress(Exception):
+            answer = astuple(incoming.read(raw, us))
+        signal.setitimer(signal.ITIMER_PROF, 0)
+
+
+if __name__ == "__main__":
+    _serve(sys.argv[1], float(sys.argv[2]))
