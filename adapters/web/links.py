@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import hmac
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import astuple, field, replace
@@ -70,6 +71,12 @@ class Pass:
     """For a session: it outlives the browser."""
     starts: bool = False
     """They may start a group."""
+    about: str = ""
+    """For a link, and a page that it opened: all that it opens once it was used (`link_scope.py`)."""
+    is_limited: bool = False
+    """For the same: it never opens more."""
+    ends: str = ""
+    """For a page that a link opened: a day, such as 20270120, after which both have ended."""
 
     @property
     def account(self) -> AccountRef:
@@ -93,15 +100,17 @@ class Links:
     people can ask for a link by e-mail."""
 
     def __init__(
-        self, secret: str, url: str, clock: Clock, *, mails: bool = False, keeps_secrets: bool = False
-    ) -> None:
+        self, secret: str, url: str, clock: Clock, *, mails: bool = False, keeps_secrets: bool = False,
+        everybody_starts: bool = False,
+    ) -> None:  # fmt: skip
         class OurTime(TimestampSigner):
             def get_timestamp(self) -> int:
                 return int(clock.now().timestamp())
 
         self.url, self.mails, self._clock = url, mails, clock
         self.together = Together(clock)
-        self.keeps_secrets = keeps_secrets
+        self.keeps_secrets, self.everybody_starts = keeps_secrets, everybody_starts
+        self._mail_key = hmac.digest(secret.encode(), b"marks of e-mails", "sha256")
         self.vault: Vault | None = None
         """It is there once the program runs."""
         self._signers = {
@@ -130,6 +139,10 @@ class Links:
         if self._clock.now() - made > LIFE[use] + timedelta(days=who.more):
             raise Ended(who)
         return who, made.astimezone(UTC)
+
+    def mark(self, nonce: str) -> str:
+        """For the Message-ID of an e-mail: 128 bits that only its reader can know, the same for each try."""
+        return hmac.digest(self._mail_key, nonce.encode(), "sha256").hex()[:32]
 
     def page(self, who: Pass) -> str:
         """The mark of a new page: it stands in each of its forms."""

@@ -36,6 +36,7 @@ class MailReader:
     e-mails come."""
 
     def __init__(self, us: str, seconds: float = SECONDS) -> None:
+        self.us = us
         self._words = sys.executable, "-P", "-m", __name__, us, str(seconds)
         self._process: Process | None = None
 

@@ -48,7 +48,9 @@ def _unquoted(text: str) -> Iterator[str]:
     introduction it does not know."""
     lines = [line[:LONGEST] for line in _UNSEEN.sub("", text).replace("\xa0", " ").splitlines()[:_LINES]]
     # The library would take "On one condition" for the first half of a "wrote:" line right below it.
-    rest = "\n".join(f"\n{line}" if line.endswith(":") and quotequail.unwrap(line) else line for line in lines)
+    rest = "\n".join(
+        f"\n{line}" if line.endswith(":") and quotequail.unwrap(line) else line for line in lines
+    )
     while parts := quotequail.unwrap(rest):
         yield from parts.get("text_top", "").splitlines()
         yield ">" if parts["type"] == "quote" else ""

@@ -5,166 +5,119 @@ from __future__ import annotations
 
 import logging
 import re
-from dataclasses import replace
-from datetime import timedelta
+from collections.abc import Sequence
 from hashlib import sha256
-from typing import Final, Generic
+from typing import Generic
 
-from adapters.web import incoming
 from adapters.web.incoming import Incoming, marks
-from adapters.web.limits import RateLimit
-from adapters.web.mail import Mail
+from adapters.web.links import Links, Use
+from adapters.web.mail_reader import MailReader, Unreadable
+from adapters.web.mailbox import Handling
 from adapters.web.markup import PLATFORM
-from bot.addresses import AccountRef, ChannelRef
-from bot.boundary import Answer, Door, PlatformFacts, Reply, Request
-from bot.offers import LETTER_ANSWER, LETTER_COMMENT
-from bot.parse.token import unpack
+from adapters.web.sessions import Sessions
+from bot.addresses import ChannelRef
+from bot.boundary import Door, Nobody, Reply, Request
+from bot.offers import LETTER_ANSWER, LETTER_COMMENT, LETTER_EXPOSED
 from bot.platforms import Services
 from bot.ports import ADDRESSES, SentLetter, T, Unavailable
-from bot.refusals import GatewayError, Why
-from bot.system import new_key
-from bot.text.vocabulary import one_of, read_in_any
+from bot.refusals import Why
 
 log = logging.getLogger(__name__)
 
-A_DAY: Final = 10
-"""Answers that we send to somebody. More of theirs are still counted."""
-_STOP: Final = one_of("stop unsubscribe")
-"""Alone in the first line, it ends our e-mails."""
-
-
-def _says_stop(text: str) -> bool:
-    """In any language: nobody is asked which one it was."""
-    word = text.partition("\n")[0].strip(" .!").casefold()
-    if " " in word:
-        return False
-    read_in_any()
-    return word in _STOP
-
 
 class Replies(Generic[T]):
-    def __init__(self, services: Services[T], mail: Mail[T]) -> None:
+    def __init__(self, services: Services[T], links: Links, reader: MailReader) -> None:
         self._engine, self._vault, self._clock = services.engine, services.vault, services.clock
-        self._mail = mail
-        self._answered = RateLimit(services.clock, A_DAY, timedelta(days=1))
+        self._sessions = Sessions(links, services.vault, services.clock)
+        self._reader, self._us = reader, reader.us
 
-    async def take(self, raw: bytes) -> bool:
-        """Whether it was dealt with. Everything else is for people who read that mailbox. Raises GatewayError and
-        Unavailable where that is not possible now: then it is taken again later, and counts once."""
+    async def take(self, raw: bytes, is_whole: bool) -> Handling:
+        """Deals with an e-mail, or with its headers. Raises OSError and Unavailable where that is not possible now: then
+        it is taken again later, and counts once."""
         try:
-            return await self._take(raw)
-        except (GatewayError, Unavailable):
+            return await self._take(await self._reader.read(raw), is_whole=is_whole)
+        except (OSError, Unavailable):
             raise
+        except Unreadable:
+            log.warning("an e-mail is set aside: it cannot be read", extra={"action": "mail_set_aside"})
         except Exception:  # One odd e-mail holds up no other.
-            log.exception("an e-mail is left in the mailbox", extra={"action": "mail_fault"})
-            return False
+            log.exception("an e-mail is set aside", extra={"action": "mail_set_aside"})
+        return Handling.SET_ASIDE
 
-    async def _take(self, raw: bytes) -> bool:
-        try:
-            mail = incoming.read(raw, self._mail.address)
-        except ValueError:
-            return False
-        letter = await self._letter(mail)
-        if letter is None:
-            return await self._is_on_our_list(mail)
-        if "@" in letter.account.user:
+    async def _take(self, mail: Incoming, *, is_whole: bool) -> Handling:
+        letters, is_on_list, is_ours = await self._engine.store.read(lambda tx: self._look(tx, mail))
+        personal = [each for each in letters if "@" not in each.account.user]
+        if mail.from_list and is_on_list:
+            await self._expose(personal)
+            letters = [each for each in letters if each not in personal]
+        if is_ours and mail.from_list:
+            return Handling.DELETE
+        if not is_whole and (letters or mail.is_report):
+            return Handling.READ
+        if not letters:  # What people write to each other on a list is deleted unread.
+            return Handling.DELETE if mail.from_list and is_on_list else Handling.LEAVE
+        letter = letters[0]
+        if mail.failed and letter in personal:
+            await self._engine.store.write(lambda tx: tx.came_back(letter, self._clock.now()))
+        if mail.by_machine if letter in personal else mail.is_automatic:
+            return Handling.DELETE
+        if letter in personal:
+            await self._answer(letter, mail)
+        elif mail.seems_away:  # It is a guess, so a person can look.
+            return Handling.LEAVE
+        else:
             await self._comment(letter, mail)
-            return True
-        if mail.by_machine:
-            if mail.failed:
-                await self._engine.store.write(lambda tx: tx.came_back(letter, self._clock.now()))
-            return True
-        known = await self._vault.get(ADDRESSES, str(letter.account))
-        is_theirs = known is not None and known.casefold() == mail.sender.casefold() and not mail.is_forged
-        if is_theirs and _says_stop(mail.text):
-            path, given = unpack(letter.stop)
-            await self._do(letter, mail, path, given, Door.PRESS)
-            return True
-        if not letter.polls or known is None:
-            return False
-        sender = "" if is_theirs else mail.sender or "?"
-        given = {"letter": letter.mark, "text": mail.text, "sender": sender}
-        await self._do(letter, mail, LETTER_ANSWER, given, Door.FORM)
-        return True
+        return Handling.DELETE
 
-    async def _handle(self, request: Request) -> Answer:
-        """Raises Unavailable and RuntimeError where nothing was done: the e-mail has to stay."""
-        answer = await self._engine.handle(request)
-        if isinstance(answer, Reply) and answer.why is Why.BUSY:
-            raise Unavailable("the database is busy")
-        if isinstance(answer, Reply) and answer.why is Why.FAULT:
-            raise RuntimeError("a fault of ours, which the log has")
-        return answer
+    def _look(self, tx: T, mail: Incoming) -> tuple[list[SentLetter], bool, bool]:
+        """The e-mails of ours that it names, whether it went to the list of a group, and whether we wrote it."""
+        lists = (ChannelRef(PLATFORM, "", address) for address in mail.sent_to)
+        return (
+            [*filter(None, map(tx.letter, mail.answers))],
+            any(tx.context(None, each, None).group is not None for each in lists),
+            any(map(tx.letter, marks(mail.id, self._us))),
+        )
 
-    async def _letter(self, mail: Incoming) -> SentLetter | None:
-        """The e-mail of ours that it is about."""
-
-        def find(tx: T) -> SentLetter | None:
-            return next(filter(None, map(tx.letter, mail.answers)), None)
-
-        return await self._engine.store.read(find)
-
-    # On mailing lists
-
-    async def _is_on_our_list(self, mail: Incoming) -> bool:
-        """What people write to each other there is deleted unread, and so is what we wrote ourselves."""
-        lists = [ChannelRef(PLATFORM, "", address) for address in mail.sent_to]
-
-        def look(tx: T) -> bool:
-            ours = marks(mail.id, self._mail.address.rpartition("@")[2])
-            return any(map(tx.letter, ours)) or any(
-                tx.context(None, each, None).group is not None for each in lists
-            )
-
-        return await self._engine.store.read(look)
+    async def _answer(self, letter: SentLetter, mail: Incoming) -> None:
+        known = await self._vault.get(ADDRESSES, str(letter.account)) or ""
+        is_theirs = known.casefold() == mail.sender.casefold() and not mail.is_forged
+        given = {
+            "text": mail.text, "sender": "" if is_theirs and known else mail.sender or "?", "message": mail.id,
+            "files": "yes" if mail.has_files else "no",
+        }  # fmt: skip
+        await self._perform(LETTER_ANSWER, letter, mail.id, given)
 
     async def _comment(self, letter: SentLetter, mail: Incoming) -> None:
-        """What answers a question on a list is a comment. Whoever wrote it, also through a list that puts its own
-        address into `From`."""
-        address = letter.account.user
-        others = (
-            each
-            for each in mail.writers
-            if each[1].casefold() not in (address, self._mail.address.casefold())
+        """What answers a question on a list is a comment. Whoever it claims to be from, also through a list that puts
+        its own address into `From`."""
+        ours = letter.account.user, self._us.casefold()
+        name, writer = next(
+            (each for each in mail.writers if each[1].casefold() not in ours), (mail.name, "")
         )
-        name, writer = next(others, (mail.name, ""))
-        own = mail.sender == self._mail.address or marks(mail.id, self._mail.address.rpartition("@")[2])
-        if own or mail.is_automatic or not mail.text or not (name or writer):
-            return
-        known = await self._vault.keys(ADDRESSES, writer) if writer else ()
-        account = AccountRef.parse(known[0]) if known else AccountRef(PLATFORM, "", new_key())
-        name = re.sub(r"(?i)\s+(?:via|through)\s.*$", "", name) or writer.partition("@")[0]
-        digest = sha256(f"{letter.mark} {mail.id}".encode()).hexdigest()[:24]
-        reply = await self._handle(
-            Request(
-                f"mail {digest}", account, ChannelRef(PLATFORM, "", address), Door.FORM, path=LETTER_COMMENT,
-                given={"letter": letter.mark, "text": mail.text}, known=PlatformFacts(name=name),
-            )
-        )  # fmt: skip
-        if writer and not known and isinstance(reply, Reply) and reply.accepted:
-            await self._vault.put(ADDRESSES, str(account), writer)
-        if isinstance(reply, Reply) and reply.why is Why.INCOMPLETE and known:
-            await self._mail.answer(
-                replace(letter, account=account, subject=""), reply, digest, mail.id, has_files=False
+        name = re.sub(r"(?i)\s(?:via|through)\s.*$", "", name) or writer.partition("@")[0][:80]
+        if mail.text and name and mail.sender != self._us:
+            await self._perform(
+                LETTER_COMMENT, letter, mail.id, {"text": mail.text, "name": name, "sender": writer}
             )
 
-    async def _do(
-        self, letter: SentLetter, mail: Incoming, path: str, given: dict[str, str], door: Door
-    ) -> None:
-        """Performs it once, also where the e-mail comes twice, and says what came of it."""
-        digest = sha256(f"{letter.mark} {mail.id}".encode()).hexdigest()[:24]
-        if await self._engine.store.read(lambda tx: tx.letter(digest)):
-            return  # They have our answer.
-        where = ChannelRef.private(letter.account)
-        reply = await self._handle(
-            Request(f"mail {digest}", letter.account, where, door, path=path, given=given)
+    async def _expose(self, letters: Sequence[SentLetter]) -> None:
+        """Somebody answered these to a list, or sent them on. Their marks and links lie in its archive now."""
+        for letter in letters:
+            await self._sessions.end_all(letter.account.user, Use.LINK)
+            await self._perform(LETTER_EXPOSED, letter, "", {})
+
+    async def _perform(self, path: str, letter: SentLetter, message: str, given: dict[str, str]) -> None:
+        """Once, also where the e-mail comes twice, or to two instances. Raises Unavailable and RuntimeError where nothing
+        was done: the e-mail has to stay."""
+        digest = sha256(f"{letter.mark} {message}".encode()).hexdigest()[:32]
+        user = letter.account.user
+        where = ChannelRef(PLATFORM, "", user) if "@" in user else ChannelRef.private(letter.account)
+        given = {"letter": letter.mark, **{name: value for name, value in given.items() if value}}
+        answer = await self._engine.handle(
+            Request(f"mail {digest}", Nobody.PLACE, where, Door.PLACE, path=path, given=given)
         )
-        if not isinstance(reply, Reply) or self._answered.holds(str(letter.account)):
-            return
-        self._answered.count(str(letter.account))
-        try:
-            await self._mail.answer(letter, reply, digest, mail.id, has_files=mail.has_files)
-        except GatewayError as fault:
-            if not fault.permanent:
-                raise
-            log.warning("no answer to an e-mail: %s", fault, extra={"action": "mail_failed"})
+        why = answer.why if isinstance(answer, Reply) else Why.MALFORMED
+        if why is Why.BUSY:
+            raise Unavailable("the database is busy")
+        if why in (Why.FAULT, Why.MALFORMED):
+            raise RuntimeError(f"the command {path} did not take it")

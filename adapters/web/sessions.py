@@ -117,9 +117,9 @@ class Sessions:
         parts += [] if age is None else [f"Max-Age={age}"]
         return {"Set-Cookie": "; ".join(parts), "Cache-Control": "no-store"}
 
-    async def end_all(self, user: str) -> None:
-        """No link, no session and no calendar that was made until now is good any more."""
-        for use in (Use.LINK, Use.SESSION, Use.CALENDAR):
+    async def end_all(self, user: str, *uses: Use) -> None:
+        """No pass for these uses that was made until now is good any more."""
+        for use in uses:
             await self._vault.put(_ENDED, f"{use} {user}", self._clock.now().isoformat())
 
     async def end(self, session: Pass) -> None:

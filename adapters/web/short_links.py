@@ -30,7 +30,8 @@ async def lengthen(vault: Vault, written: str) -> str:
         return written
     short = written.removesuffix(OTHER)
     links = "".join((await vault.all(_space(short))).values()).split()
-    return links[written.endswith(OTHER)] if links else written
+    place = written.endswith(OTHER)
+    return links[place] if place < len(links) else written
 
 
 def _space(short: str) -> str:

@@ -30,7 +30,7 @@ from bot.daily import MESSAGES
 from bot.frozen import frozen
 from bot.offers import LINK
 from bot.platforms import HttpRequest, HttpResponse, Services
-from bot.ports import ADDRESSES, T
+from bot.ports import ADDRESSES, NewAddresses, T
 from bot.refusals import GatewayError
 from bot.system import new_key
 from bot.text import Text, Words
@@ -56,6 +56,15 @@ _MAIL: Final = Markup("""<form method="post" action="/in">{once}
 <button class="go">{send}</button></p>
 </form>
 """)
+_ADDRESS: Final = Markup("""<label class="q" for="mail">{label}</label>
+<p class="row"><input id="mail" name="mail" type="email" autocomplete="email" maxlength="254" value="{mail}">\
+<button name="do" value="mail">{use}</button></p>
+""")
+_BESIDE: Final = Markup("""
+<form method="post" action="/in">{once}
+{address}<p class="row"><button name="do" value="keep">{keep}</button> <button name="do" value="out">{out}</button> \
+<button name="do" value="end">{end}</button></p>
+</form>""")
 
 
 @frozen
@@ -70,7 +79,7 @@ class Errand:
 
 _ENTER: Final = (
     Text("Your link"),
-    Text("With this link you get in. It is good for 30 days."),
+    Text("With this link you get in, once. It is good for 30 days."),
     Text("Open my inbox"),
 )
 ASKING: Final = Errand(
@@ -144,6 +153,24 @@ class SignIn(Generic[T]):
         )  # fmt: skip
         return self._frame.private(main, reader, title, status=status, headers=headers)
 
+    async def beside_inbox(self, who: Pass, reader: Reader) -> Markup:
+        """How somebody is signed in, and where their e-mail goes."""
+
+        def say(words: Words) -> str:
+            return write(words, reader, _PLAIN)
+
+        label, use = say(Text("Your e-mail address")), say(Text("Use this address"))
+        return _BESIDE.format(
+            once=hidden(once=self._links.page(who)),
+            address=_ADDRESS.format(label=label, mail=await self.address_of(who), use=use) if self.works else "",
+            keep=say(Text("Keep me signed in on this device")), out=say(Text("Sign out on this device")),
+            end=say(Text("End all my links")),
+        )  # fmt: skip
+
+    def link_was_used(self, arrived: HttpRequest) -> HttpResponse:
+        lead = Text("Now it opens only what its e-mail was about. For anything else, get a new link.")
+        return self.page(arrived, Text("This link was used already"), lead, status=403)
+
     # What is sent
 
     async def answer(self, arrived: HttpRequest) -> HttpResponse:
@@ -151,6 +178,8 @@ class SignIn(Generic[T]):
         try:
             posted = await self._sessions.posted(arrived)
         except (Damaged, Ended):
+            return self.page(arrived, Text("Get your link"), status=403)
+        if posted.page.by_link:  # No page that a link opens has such a form.
             return self.page(arrived, Text("Get your link"), status=403)
         if posted.page.user:
             return await self._change(posted, arrived)
@@ -177,6 +206,9 @@ class SignIn(Generic[T]):
         if self._asked.holds(mailbox_of(to)):
             return self.page(arrived, Text("That was very often. Try again in an hour."), status=429)
         self._asked.count(mailbox_of(to))
+        if who.user and self._links.everybody_starts and not await self._spends_new_address():
+            spent = Text("This server writes to no more new addresses today. Try again tomorrow.")
+            return self.page(arrived, spent, status=429)
         # Members are never held up by others on their network. Who is no member can have us write to anybody.
         crowd = network(arrived.address)
         waits = self._slowly.waits(crowd) if who.user else timedelta(0)
@@ -189,6 +221,13 @@ class SignIn(Generic[T]):
         elif waits:
             told = Text("{told} It can take some minutes.", told=told)
         return self.page(arrived, Text("Look into your e-mail"), told)
+
+    async def _spends_new_address(self) -> bool:
+        """Also for one that we know: nobody may find that out."""
+        at = self._clock.now()
+        return bool(
+            await self._engine.store.write(lambda tx: tx.spend_new_addresses(NewAddresses.LINKS, at, 1))
+        )
 
     def _errand(self, who: Pass) -> Errand:
         if who.name and not joins(self._engine.specs[who.path]):
@@ -220,6 +259,20 @@ class SignIn(Generic[T]):
         except GatewayError as fault:
             log.warning("no e-mail: %s", fault, extra={"action": "mail_failed"})
 
+    async def confirm(self, who: Pass, done: Words, reader: Reader, request_id: str) -> None:
+        """Tells the one to whom a link was sent what was done with it: somebody else may have it."""
+        if address := await self.address_of(who):
+            if_not = Text("If that was not you, open your inbox, change it, and end all your links.")
+            letter = Letter(
+                to=address, subject=write(done, reader, _PLAIN), said=(Paragraph(done), Paragraph(if_not)),
+                reader=reader, label=Text("Open my inbox"), link=self._links.link(Pass(who.user)),
+            )  # fmt: skip
+            await self.send(letter, self._links.mark(request_id))
+
+    async def address_of(self, who: Pass) -> str:
+        """Their e-mail address, where we know it and can read it."""
+        return (await self._vault.get(ADDRESSES, str(who.account)) if self.works else None) or ""
+
     async def known_by(self, mail: str) -> list[AccountRef]:
         """The accounts with this address."""
         return [
@@ -250,7 +303,7 @@ class SignIn(Generic[T]):
             path, given = MESSAGES
             return await self.invite(posted.one("mail"), Pass(who.user, path, given), arrived)
         if wanted == "end":
-            await self._sessions.end_all(who.user)
+            await self._sessions.end_all(who.user, Use.LINK, Use.SESSION, Use.CALENDAR)
             text = Text("The links in earlier e-mails have ended. The next e-mail brings a new one.")
         else:
             await self._sessions.end(who)

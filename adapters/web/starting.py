@@ -215,20 +215,18 @@ def _people(answer: Reply) -> int:
 
 def _errand(given: Mapping[str, str], answer: Reply) -> Errand:
     group, people = given.get("name", ""), _people(answer)
-    subject: Words = Text("Start {group}", group=group)
-    said: Words = Text("When you press the button, the group starts.")
+    subject: Words = Text("Start your group")  # Anybody can type any address: the name stands inside, quoted.
+    said: Words = Text("When you press the button, the group “{group}” starts.", group=group)
     label = Text("Start group")
     if people:
         subject = Plural(
-            "Start {group}: {n} invitation waits",
-            "Start {group}: {n} invitations wait",
-            n=people,
-            group=group,
+            "Start your group: {n} invitation waits", "Start your group: {n} invitations wait", n=people
         )
         said = Plural(
-            "When you press the button, the group starts, and {n} person is invited.",
-            "When you press the button, the group starts, and {n} people are invited.",
+            "When you press the button, the group “{group}” starts, and {n} person is invited.",
+            "When you press the button, the group “{group}” starts, and {n} people are invited.",
             n=people,
+            group=group,
         )
         label = Text("Start and invite")
     return Errand(

@@ -25,11 +25,13 @@ Send = Callable[[str], Awaitable[None]]
 
 
 class Watch:
-    """`send` sends an alert. None: no alerts."""
+    """`send` sends an alert. None: no alerts. `set_aside` says how many e-mails could not be read."""
 
     def __init__(
-        self, engine: Engine[Session], clock: Clock, platforms: frozenset[str], send: Send | None
-    ) -> None:
+        self, engine: Engine[Session], clock: Clock, platforms: frozenset[str], send: Send | None,
+        set_aside: Callable[[], int] = lambda: 0,
+    ) -> None:  # fmt: skip
+        self._set_aside = set_aside
         self._engine = engine
         self._clock = clock
         self._platforms = platforms
@@ -100,6 +102,8 @@ class Watch:
         commands = library.Counter("convenor_commands", about, ("command", "became"), registry=registry)
         for (path, became), count in sorted(self._engine.answered.items()):
             commands.labels(path, became).inc(count)
+        about = "E-mails that could not be read. They have a flag in the mailbox."
+        library.Counter("convenor_mails_set_aside", about, registry=registry).inc(self._set_aside())
         about = "Messages that were not posted yet."
         messages = library.Gauge("convenor_messages", about, ("state",), registry=registry)
         messages.labels("waiting").set(backlog.waiting)

@@ -180,7 +180,9 @@ async def run(settings: Settings, url: str, say: Callable[[str], None], greet: C
     server.ready["clock"] = app.right_time
     server.ready["messages"] = app.delivers
     address = settings.alert_url.get_secret_value() if settings.alert_url else ""
-    watch = Watch(app.engine, clock, frozenset(gateways), partial(alert, address) if address else None)
+    watch = Watch(
+        app.engine, clock, frozenset(gateways), partial(alert, address) if address else None, web.set_aside
+    )
     token = settings.metrics_token.get_secret_value() if settings.metrics_token else ""
     server.serve("GET", "/metrics", for_operators(watch.metrics, token))
     tasks: set[asyncio.Task[None]] = set()

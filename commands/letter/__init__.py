@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from bot.feature import Feature, Handler
+from bot.feature import Feature, Handler, Message
 from bot.text import Text
 from commands.letter import commands, handlers
 from storage.session import Session
@@ -11,9 +11,11 @@ feature = Feature[Session](
     name="letter",
     about=Text("answers by e-mail"),
     commands=(
-        Handler(commands.Hint, handlers.hint),
+        Handler(commands.ShowText, handlers.show_text),
         Handler(commands.Answer, handlers.answer),
         Handler(commands.Comment, handlers.comment),
+        Handler(commands.Exposed, handlers.exposed),
         Handler(commands.Post, handlers.post, window=handlers.post_window),
     ),
+    messages=(Message(handlers.ANSWER, handlers.promised_answer),),
 )

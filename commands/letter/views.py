@@ -2,26 +2,77 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Sequence
+from itertools import islice
 from typing import Final
 
-from bot.blocks import Block, Buttons, Heading, Paragraph, button
+from bot.blocks import Block, Button, Buttons, Heading, Paragraph, Quote, Small
 from bot.boundary import Reply
+from bot.offers import INBOX
 from bot.refusals import Why
-from bot.text import At, Bold, Code, Text, Words, listing
+from bot.text import At, Bold, Text, Words, verbatim
 from bot.text.phrases import lines
+from bot.text.translated import composed, in_all_languages
 from bot.text.vocabulary import pattern
 from commands.poll import api
 from storage.polls.polls import Poll
 
+NOT_WHOLE: Final = Text("An answer counts only if my e-mail held the whole text, and asked nothing else.")
+SECRET: Final = Text("This ballot is secret, and e-mails are not.")
+NO_LINE: Final = Text("This question takes more than one line.")
+_INBOX: Final = Buttons((Button(Text("Open my inbox"), INBOX),))
+_WORD: Final = re.compile(r"[\u2e80-\u9fff]{1,2}|[^\s\u2e80-\u9fff]{1,40}")
+_LINK: Final = re.compile(r"(?i):(?=//)|\bwww(?=\.)")
+"""With a sign behind it that nobody sees, it is no link."""
+_NAMED: Final = 5
+"""Answers that the hint lists."""
 _SHOWN: Final = 200
 """Characters of what somebody wrote."""
 _BEGINS: Final = r"\s*(?:{yes}|{no}|{agree}|{abstain}|ok|okay|[+#-]?[0-9])\b"
 """How texts begin that may be meant as a vote."""
 
 
-def hint(poll: Poll, choices: Sequence[str]) -> tuple[Block, ...]:
-    """Below the link of an e-mail."""
+def paragraphs(poll: Poll, parts: Sequence[Poll]) -> list[str]:
+    """All that a poll says besides its question: background, link, answers and parts."""
+    answers = (_numbered(str(number), each) for number, each in enumerate(api.own_answers(poll), 1))
+    of_parts = (
+        each
+        for part in parts
+        if part.state != "withdrawn"
+        for each in (_numbered(part.part, part.question), part.text, part.link)
+    )
+    return [*filter(None, (poll.text, poll.link, *answers, *of_parts))]
+
+
+def _numbered(number: str, text: str) -> str:
+    return composed(lambda texts: f"{number} {texts[0]}", (text,))
+
+
+def text(poll: Poll, parts: Sequence[Poll], words: int, *, links: bool) -> tuple[Block, ...]:
+    """The text of a poll, up to so many words in each language. Without `links`, none in it can be followed: the reader
+    may not know who writes."""
+    whole = composed("\n".join, paragraphs(poll, parts))
+    shown = composed(lambda texts: _cut(texts[0], words), (whole,))
+    is_whole = in_all_languages(shown) == in_all_languages(whole)
+    if not links:
+        shown = composed(lambda texts: _LINK.sub("\\g<0>\u2060", texts[0]), (shown,))
+    quote = (Quote(verbatim(shown)),) if shown else ()
+    if not is_whole:
+        return *quote, Paragraph(Text("The whole text is on the page."))
+    choices = api.answers_by_mail(poll)
+    return (*quote, Small(_hint(poll, choices))) if choices else quote
+
+
+def _cut(whole: str, words: int) -> str:
+    """Some scripts have no blanks: there, two letters are a word."""
+    beyond = next(islice(_WORD.finditer(whole), words, None), None)
+    return whole if beyond is None else f"{whole[: beyond.start()].rstrip()} …"
+
+
+def _hint(poll: Poll, choices: Sequence[str]) -> Words:
+    if len(choices) > _NAMED:
+        return Text("Or answer this e-mail: write the number of your answer in the first line.")
     *others, last = (api.answer_words(poll, choice) for choice in choices)
     answers = last
     if others:
@@ -29,7 +80,7 @@ def hint(poll: Poll, choices: Sequence[str]) -> tuple[Block, ...]:
         for each in others[1:]:
             before = Text("{before}, {answer}", before=before, answer=each)
         answers = Text("{before} or {answer}", before=before, answer=last)
-    return (Paragraph(Text("Or answer this e-mail: write {answers} in the first line.", answers=answers)),)
+    return Text("Or answer this e-mail: write {answers} in the first line.", answers=answers)
 
 
 def _said(subject: Words, said: Words, label: Words, poll: Poll, path: str, /, **values: str) -> Reply:
@@ -81,9 +132,11 @@ def was_it_you(poll: Poll, text: str, choice: str, sender: str) -> Reply:
 
 
 def vote_too(poll: Poll, choice: str) -> Reply:
-    """To a member who wrote it on a mailing list."""
-    said = Text(
-        "You wrote “{vote}” on the list. There it does not count.", vote=api.answer_words(poll, choice)
+    """To a member in whose name it stands on a mailing list."""
+    vote = api.answer_words(poll, choice)
+    said = lines(
+        verbatim(poll.question),
+        Text("A post in your name says “{vote}” on the list. There it does not count.", vote=vote),
     )
     label = Text("Read and vote")
     return _said(
@@ -91,10 +144,19 @@ def vote_too(poll: Poll, choice: str) -> Reply:
     )
 
 
-def only_on_page(poll: Poll, *, is_secret: bool) -> Reply:
-    why = Text("This question takes more than one line.")
-    if is_secret:
-        why = Text("This ballot is secret, and e-mails are not.")
+def second_vote(poll: Poll, choice: str, reason: str) -> Reply:
+    """Whoever has seen the e-mail could write this one. So it changes nothing by itself."""
+    vote = api.answer_words(poll, choice)
+    said = lines(
+        Text("You have voted on “{question}” already. That vote stands.", question=poll.question),
+        Text("To change it to {vote}, confirm it on the page.", vote=Bold(vote)),
+        Text("You did not write this? Then do nothing."),
+    )
+    given = _opens(reason) | {"choice": choice}
+    return _said(Text("Change your vote?"), said, Text("Change vote"), poll, "letter post", **given)
+
+
+def only_on_page(poll: Poll, why: Words) -> Reply:
     said = lines(why, Text("Nothing is counted yet."))
     return _said(Text("Please vote on the page"), said, Text("Vote"), poll, "poll show")
 
@@ -115,15 +177,27 @@ def too_late(poll: Poll, outcome: Words) -> Reply:
     return _said(Text("Too late"), lines(closed, outcome), Text("See result"), poll, "poll show")
 
 
-def which(asked: Sequence[Poll]) -> Reply:
-    """Several questions stood in the e-mail."""
-    ids = listing(*(Code(poll.short) for poll in asked))
-    rows = [Text("{id}: {question}", id=Code(poll.short), question=poll.question) for poll in asked]
-    how = Text("Begin your answer with the id of the question: {ids}.", ids=ids)
-    inbox = button(Text("Open my inbox"), "me", asked[0].group_id)
-    return Reply(
-        (Heading(Text("Which question?")), Paragraph(lines(how, *rows)), Buttons((inbox,))), Why.INCOMPLETE
+def only_in_inbox() -> Reply:
+    """The e-mail asked several things, or nothing that an answer can do."""
+    said = lines(
+        Text("I cannot tell what your answer is for, and nobody else reads it."), Text("Nothing is counted.")
     )
+    return Reply((Heading(Text("Please answer on the page")), Paragraph(said), _INBOX))
+
+
+def stopped(said: Sequence[Block]) -> Reply:
+    return Reply(
+        (Heading(Text("No more e-mails")), *(each for each in said if isinstance(each, Paragraph)), _INBOX)
+    )
+
+
+def exposed() -> Reply:
+    said = lines(
+        Text("An e-mail that was only for you has reached a mailing list, where others can read it."),
+        Text("So your earlier links have ended, and no answer to that e-mail counts any more."),
+        Text("Please look if your votes are as you want them."),
+    )
+    return Reply((Heading(Text("Your new link")), Paragraph(said), _INBOX))
 
 
 def _opens(text: str) -> dict[str, str]:

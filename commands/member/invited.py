@@ -19,6 +19,7 @@ from commands.member import changes, invitations
 from commands.member.commands import Invite
 from commands.member.lookup import seat_of
 from commands.member.views import invited as views
+from commands.member.views.invitations import sent
 from storage import news
 from storage.groups import links, seats
 from storage.groups.groups import Membership
@@ -74,8 +75,8 @@ def _change_address(call: Call[Session], seat: MemberSeat, typed: str) -> Reply:
     seats.change(call.tx, seat.id, person_id=person_id, since=call.at, invitation=Invitation.WAITING.value)
     changes.forget_uninvited(call, seat.person_id)
     changes.add_entry(call, "member.invited", seat.number)
-    invitations.send_some(call.tx, call.group, call.at)
-    return views.invited_again(seat.name)
+    waiting, is_spent = invitations.send_some(call, call.group)
+    return sent((seat.name,), (), (), waiting if is_spent else 0, is_spent=is_spent)
 
 
 def unreached(call: Call[Session], mine: Membership) -> Iterator[Need]:

@@ -82,6 +82,15 @@ def may_resolve(call: Call[Session], objection: Objection) -> None:
         raise not_allowed(Text("Only {name} can say this.", name=phrases.who(objection.name)))
 
 
+def may_confirm(call: Call[Session], objection: Objection) -> None:
+    """That what came by e-mail in their name is theirs."""
+    may_resolve(call, objection)
+    if not objection.unconfirmed:
+        raise Refusal(Text("This needs no confirmation."))
+    if objections.of_person(call.tx, objection.poll_id, objection.raised_by, objection.kind) is not None:
+        raise Refusal(Text("You have a comment on this already. Please add your text there."))
+
+
 def may_keep(call: Call[Session], objection: Objection) -> None:
     may_resolve(call, objection)
     if objection.state != State.ANSWERED:

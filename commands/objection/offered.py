@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from bot.blocks import Button
+from bot.blocks import Button, button
 from bot.feature import Call, passes
 from bot.people import Role
 from bot.text import Text
@@ -32,5 +32,8 @@ def what_can_be_done(call: Call[Session], objection: Objection) -> Iterable[Butt
         yield views.button(objection, Text("Treat as objection"), "objection treat")
     if rank >= Role.FACILITATOR.rank and passes(guards.may_hide, call, objection):
         yield views.button(objection, Text("Hide"), "objection hide")
+    if objection.unconfirmed and passes(guards.may_confirm, call, objection):
+        seen = {"objection": objection.key, "seen": str(objection.text_seq)}
+        yield button(Text("I wrote this"), "objection confirm", objection.group_id, **seen)
     if passes(guards.may_withdraw, call, objection):
         yield views.button(objection, Text("Withdraw"), "objection withdraw")

@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from bot.blocks import Block, Button, Buttons, Heading, Paragraph, Small, Style, Table, button
 from bot.boundary import Reply
 from bot.frozen import frozen
-from bot.offers import EDIT, NO, YES
+from bot.offers import EDIT, NO, VOTE, YES
 from bot.people import Group, Invitation, Role
 from bot.text import Bold, Day, Plural, Text, Usual, Words, verbatim
 from bot.text.phrases import lines
@@ -103,8 +103,10 @@ def _table(invited: Sequence[Invited]) -> Table:
     )
 
 
-def sent(invited: Sequence[str], added: Sequence[str], known: Sequence[str], waiting: int) -> Reply:
-    """`waiting`: so many are invited later."""
+def sent(
+    invited: Sequence[str], added: Sequence[str], known: Sequence[str], waiting: int, *, is_spent: bool
+) -> Reply:
+    """`waiting`: so many are invited later. `is_spent`: since the server can send no more today."""
     texts = [Text("{label} {names}", label=Bold(Text("Invited:")), names=some(invited))]
     if added:
         texts.append(Text("{added} {names}", added=Bold(Text("Added:")), names=some(added)))
@@ -117,6 +119,12 @@ def sent(invited: Sequence[str], added: Sequence[str], known: Sequence[str], wai
             "{n} e-mails wait until some of them have come.",
             n=waiting,
         )
+        if is_spent:
+            later = Plural(
+                "This server sends no more invitations today. {n} waits, and goes by itself later.",
+                "This server sends no more invitations today. {n} wait, and go by themselves later.",
+                n=waiting,
+            )
         paragraphs.append(Paragraph(later))
     return Reply(tuple(paragraphs))
 
@@ -125,25 +133,30 @@ def sent(invited: Sequence[str], added: Sequence[str], known: Sequence[str], wai
 
 
 def letter(
-    group: Group, seat: MemberSeat, by: str, address: str, poll: Poll | None
+    group: Group, seat: MemberSeat, by: str, address: str, poll: Poll | None, *, is_known: bool
 ) -> tuple[tuple[Block, ...], Words]:
-    """Its first button leads to the question, its second one is the way out. And its subject."""
+    """Its first button leads to the question, its second one is the way out. And its subject. Until somebody has
+    accepted (`is_known`), the group may be a trick: then all that its founder typed stands inside, quoted."""
     who: Words = Text("{who} ({address})", who=by, address=address) if address else verbatim(by)
-    invites = Text("{who} invites you to {group}.", who=who, group=group.name)
+    invites = Text("{who} invites you to the group “{group}”.", who=who, group=group.name)
     how = Text("The group decides by e-mail. {seat}", seat=_speaks(seat))
     decline = button(Text("I do not want to join"), "member decline", group.id)
-    subject: Words = Text("{who} invites you to {group}", who=by, group=group.name)
+    subject = Text("{who} invites you to {group}", who=by, group=group.name)
+    if not is_known:
+        subject = Text("You are invited to a group")
     if poll is None:
         look = button(Text("Open the group"), "group show", group.id)
         return (Paragraph(lines(invites, how)), Buttons((look, decline))), subject
-    closes = Paragraph(Text("Closes {closes}.", closes=poll.closes_at))
-    vote = button(Text("Read and vote"), "poll show", group.id, poll=poll.key)
-    if seat.invitation == Invitation.REMINDED:
-        subject = Text("Closes {closes}: {question}", closes=Day(poll.closes_at), question=poll.question)
-    else:
+    if seat.invitation != Invitation.REMINDED:
         subject = Text("{invites}: please vote by {day}", invites=subject, day=Day(poll.closes_at))
-    question = Heading(verbatim(poll.question))
-    return (Paragraph(lines(invites, how)), question, closes, Buttons((vote, decline))), subject
+    else:
+        about = verbatim(poll.question) if is_known else Text("a vote to which you are invited")
+        subject = Text("Closes {closes}: {question}", closes=Day(poll.closes_at), question=about)
+    question = Heading(verbatim(poll.question) if is_known else Text("“{question}”", question=poll.question))
+    closes = Paragraph(Text("Closes {closes}.", closes=poll.closes_at))
+    look = button(Text("Read and vote"), "poll show", group.id, poll=poll.key)
+    vote = button(Text("Vote"), VOTE, group.id, poll=poll.key, read=poll.digest)  # What an answer to it does.
+    return (Paragraph(lines(invites, how)), question, closes, Buttons((look, decline, vote))), subject
 
 
 def _speaks(seat: MemberSeat) -> Words:

@@ -21,7 +21,9 @@ _WORDS: Final[Mapping[str, EnglishWords]] = {
 }
 """Fewer than people can type in a chat: "ok" may also mean that the e-mail has arrived."""
 _BECAUSE: Final = r"[\s,;:.–—-](?={because}\b)"
-_SALUTATION: Final = r"(?:{dear}|{hello}|hi|good (?:morning|afternoon|evening))\b[^,.!:\n，！：،]{0,40}[,.!:\n，！：،]\s*"
+_SALUTATION: Final = (
+    r"(?:{dear}|{hello}|hi|good (?:morning|afternoon|evening))\b[^,.!:\n，！：،]{0,40}[,.!:\n，！：،]\s*"
+)
 _STOP: Final = r"[,.!，。！،]"
 """Behind it, a line may go on with the answer once more, or with a greeting."""
 _RESERVED: Final = (
@@ -58,7 +60,9 @@ def read_written(rules: Rules, options: Sequence[str], text: str) -> tuple[str, 
     if because := pattern(_BECAUSE).search(line):
         answer, reason = line[: because.start()], line[because.end() :]
     said = [part for each in pattern(_STOP).split(answer) if (part := each.strip(" *_;:").rstrip(" –—-"))]
-    closing = next((place for place, part in enumerate(said) if pattern(_GREETING).match(fold(part))), len(said))
+    closing = next(
+        (place for place, part in enumerate(said) if pattern(_GREETING).match(fold(part))), len(said)
+    )
     found = [
         choice
         for choice in written_choices(rules, options)

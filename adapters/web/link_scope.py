@@ -1,0 +1,116 @@
+"""A personal link is no master key: e-mails get forwarded. The first form that is sent with it signs that browser in.
+From then on it opens only what it is about. Opening it changes nothing: scanners open links, and send no forms."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from dataclasses import replace
+from datetime import datetime, timedelta
+from hashlib import sha256
+from itertools import pairwise, takewhile
+from typing import Final, Generic
+
+from adapters.web.links import LIFE, Pass, Use
+from bot.blocks import Block, Button, Buttons, Divider, Paragraph
+from bot.boundary import Request
+from bot.commands import Record
+from bot.engine import ENGINE_PATHS
+from bot.offers import NO, PICK
+from bot.parse import drafts
+from bot.parse.spec import GROUP, Spec
+from bot.parse.values import KEY_MARK
+from bot.platforms import Services
+from bot.ports import ENDING, T
+from bot.ready import picked
+from bot.refusals import Refusal
+
+_PAGES_LIVE: Final = timedelta(days=2)
+"""After their link, and to the end of that day."""
+
+
+def things_in(buttons: Iterable[Button], specs: Mapping[str, Spec]) -> str:
+    """`Pass.about` for a link to the inbox, in an e-mail with these buttons."""
+    named = (_things(specs[each.path], dict(each.values)) for each in buttons if each.path in specs)
+    return " ".join(sorted(set[str]().union(*named)))
+
+
+def _things(spec: Spec, given: Mapping[str, str]) -> set[str]:
+    """A short hash for each poll, action or other thing that a command names. A part goes with its whole."""
+    records = (param.name for param in spec.params if isinstance(param.kind, Record) and param.name != GROUP)
+    keys = (given[name].removeprefix(KEY_MARK).partition(".")[0] for name in records if given.get(name))
+    return {_hash(given, key) for key in keys}
+
+
+def _about(spec: Spec, given: Mapping[str, str]) -> set[str]:
+    """Its things. If it names none: this very command, with these parameters."""
+    return _things(spec, given) or {_hash(given, f"{spec.path} {sorted(given)}")}
+
+
+def _hash(given: Mapping[str, str], what: str) -> str:
+    return sha256(f"{given.get(GROUP, '').removeprefix(KEY_MARK)} {what}".encode()).hexdigest()[:8]
+
+
+class LinkScope(Generic[T]):
+    def __init__(self, services: Services[T]) -> None:
+        self._engine, self._vault, self._clock = services.engine, services.vault, services.clock
+
+    def opened(self, link: Pass, mark: str, made: datetime) -> Pass:
+        """The pass of the page that a link opens. One that proves an address has done so once it was used."""
+        spec, about = self._engine.specs.get(link.path), link.about
+        if spec is not None:
+            about = " ".join(sorted((_things if link.mail else _about)(spec, link.given)))
+        ends = made + LIFE[Use.LINK] + timedelta(days=link.more) + _PAGES_LIVE
+        return replace(link, by_link=True, opened=mark, about=about, ends=f"{ends:%Y%m%d}")
+
+    async def is_limited(self, page: Pass, session: Pass | None) -> bool:
+        """Whether this page opens only what its link is about. It may be sent twice, as the first one."""
+        if not page.by_link or (session is not None and session.user == page.user):
+            return False
+        return page.is_limited or any(
+            key != page.key for key in (await self._vault.all(_space(page))).values()
+        )
+
+    async def use(self, page: Pass) -> None:
+        """A form was sent from this page. We remember that as long as its link lives, or the account."""
+        if page.by_link and not await self._vault.all(_space(page)):
+            await self._vault.put(_space(page), str(page.account), page.key)
+
+    async def allows(self, page: Pass, request: Request) -> bool:
+        """Whether a request names nothing but what the link of this page is about."""
+        try:
+            request = picked(request) if request.path == PICK else request
+        except Refusal:
+            return False
+        if request.path == NO:
+            return True
+        if request.path in ENGINE_PATHS or request.draft:  # As the engine goes on with it.
+            key, who, now = (
+                request.draft or request.given.get("draft", ""),
+                str(request.who),
+                self._clock.now(),
+            )
+            draft = await self._engine.store.read(lambda tx: tx.draft(key, who, now))
+            if draft is None:
+                return False
+            is_button = request.path in ENGINE_PATHS
+            request = drafts.reopened(request, draft, key) if is_button else drafts.continued(request, draft)
+        return self._is_about(page, request.path, request.given)
+
+    def of_inbox(self, page: Pass, blocks: Iterable[Block]) -> tuple[Block, ...]:
+        """What waits there and stood in the e-mail: each thing is a paragraph and its buttons."""
+        waiting, shown = [*takewhile(lambda block: not isinstance(block, Divider), blocks)], list[Block]()
+        for text, row in pairwise(waiting):
+            if isinstance(text, Paragraph) and isinstance(row, Buttons):
+                buttons = tuple(
+                    each for each in row.buttons if self._is_about(page, each.path, dict(each.values))
+                )
+                shown += (text, Buttons(buttons)) if buttons else ()
+        return tuple(shown)
+
+    def _is_about(self, page: Pass, path: str, given: Mapping[str, str]) -> bool:
+        spec = self._engine.specs.get(path)
+        return spec is not None and _about(spec, given) <= set(page.about.split())
+
+
+def _space(page: Pass) -> str:
+    return f"{ENDING}{page.ends} used link {page.opened}"

@@ -1,0 +1,63 @@
+"""Comments from mailing lists. Anybody can write any sender into an e-mail. So they say that they are not confirmed,
+and touch nothing that the person wrote themselves, until that person says that they are theirs."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import Final
+
+from bot.boundary import Reply
+from bot.feature import Call
+from bot.refusals import Refusal
+from bot.text import Text
+from commands.objection import comments, guards
+from commands.objection.commands import TEXT, Confirm, Kind, State
+from commands.poll import api
+from commands.poll.api import CommentMailed
+from storage import news, outbox, record
+from storage.db import numbers
+from storage.polls import objections
+from storage.session import Session
+
+MAILED: Final = "objection.mailed"
+_PARAGRAPHS: Final = 20
+"""Of a comment to which more is added. Each longer text stays in the record."""
+
+
+def add(call: Call[Session], event: CommentMailed) -> None:
+    """What they add while it waits for its answer stands below, if there is room. Raises Refusal."""
+    tx, poll, text = call.tx, event.poll, api.without_links(call, event.text)
+    guards.may_comment_on(call, poll)
+    api.must_be_welcome(call)
+    participant = api.own_number(call)
+    earlier = objections.last_mailed(tx, poll.id, participant) if participant else None
+    longer = f"{earlier.text}\n{text}" if earlier and earlier.state == State.OPEN else ""
+    facts = {"poll": poll.short, "kind": Kind.COMMENT.value}
+    if earlier and 0 < len(longer) <= TEXT and longer.count("\n") < _PARAGRAPHS:
+        seq = record.note(call, MAILED, earlier, facts, by=participant, text=longer)
+        objections.reword(tx, earlier.id, seq, "")
+    else:
+        comments.must_have_room(replace(call, seat_or_none=None), poll)  # No role makes more room for them.
+        participant = participant or api.add_guest(call)
+        number = numbers.next_number(tx, poll.group_id, "objection")
+        seq = record.note(
+            call, MAILED, record.NewThing(poll.group_id, f"O-{number}"), facts, by=participant, text=text
+        )
+        objections.add(
+            tx, key=call.key(), group_id=poll.group_id, poll_id=poll.id, number=number, kind=Kind.COMMENT,
+            state=State.OPEN, raised_by=participant, raised_at=call.at, text_seq=seq, stakeholder="",
+            heard_at=event.post, unconfirmed=True,
+        )  # fmt: skip
+    outbox.refresh_cards(tx, "poll card", poll.key)
+    news.note_participants(tx, poll.group_id, {poll.opener}, call.at, due=poll.closes_at)
+
+
+def confirm(call: Call[Session], command: Confirm) -> Reply:
+    comment = command.objection
+    guards.may_confirm(call, comment)
+    if command.seen not in ("", str(comment.text_seq)):
+        raise Refusal(Text("More was added to it since. Please read it again."))
+    record.note(call, "objection.confirmed", comment, by=comment.raised_by)
+    objections.confirm(call.tx, comment.id)
+    outbox.refresh_cards(call.tx, "poll card", comment.poll_key)
+    return Reply.of(Text("It is yours now: “{reason}”", reason=comment.text))
