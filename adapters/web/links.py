@@ -62,7 +62,7 @@ class Pass:
     by_link: bool = False
     """For a page: it was opened by a link, and needs no session. For a session: nothing was done in it yet."""
     key: str = ""
-    """For a page or a session: no other one has it."""
+    """For a page, a session or a link: no other one has it."""
     more: int = 0
     """For a link: how many days longer than usual it works."""
     opened: str = ""
@@ -149,7 +149,8 @@ class Links:
         return self.sign(Use.PAGE, replace(who, path="", given={}, key=new_key(), more=0, kept=False))
 
     def link(self, who: Pass) -> str:
-        return f"{self.url}/in/{self.sign(Use.LINK, who)}"
+        """No two are alike, also within one second: the other one may have been used."""
+        return f"{self.url}/in/{self.sign(Use.LINK, replace(who, key=new_key()[:6]))}"
 
     def way_in(self, account: AccountRef | None = None) -> str:
         """For commands: a link that opens somebody's inbox; without an account the page where one asks for a link."""

@@ -32,8 +32,8 @@ class Replies(Generic[T]):
         self._reader, self._us = reader, reader.us
 
     async def take(self, raw: bytes, is_whole: bool) -> Handling:
-        """Deals with an e-mail, or with its headers. Raises OSError and Unavailable where that is not possible now: then
-        it is taken again later, and counts once."""
+        """Deals with an e-mail, or with its headers. Raises OSError and Unavailable where that is not possible now:
+        then it is taken again later, and counts once."""
         try:
             return await self._take(await self._reader.read(raw), is_whole=is_whole)
         except (OSError, Unavailable):
@@ -107,8 +107,8 @@ class Replies(Generic[T]):
             await self._perform(LETTER_EXPOSED, letter, "", {})
 
     async def _perform(self, path: str, letter: SentLetter, message: str, given: dict[str, str]) -> None:
-        """Once, also where the e-mail comes twice, or to two instances. Raises Unavailable and RuntimeError where nothing
-        was done: the e-mail has to stay."""
+        """Once, also where the e-mail comes twice, or to two instances. Raises Unavailable and RuntimeError where
+        nothing was done: the e-mail has to stay."""
         digest = sha256(f"{letter.mark} {message}".encode()).hexdigest()[:32]
         user = letter.account.user
         where = ChannelRef(PLATFORM, "", user) if "@" in user else ChannelRef.private(letter.account)

@@ -124,6 +124,8 @@ def to_resolve(comment: Objection) -> Need:
     wrote = Text("You wrote on “{question}”: {text}", question=comment.question, text=said(comment.text))
     text = lines(labelled(word, said(comment.answer)), asks, wrote)
     push = Text("Your comment has an answer: {question}", question=comment.question)
+    if comment.unconfirmed:
+        text = lines(Text("This came by e-mail in your name. If it is not yours, withdraw it."), text)
     return Need(text, says(comment), names=True, key=comment.key, push=push)
 
 

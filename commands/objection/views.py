@@ -226,6 +226,8 @@ def to_resolve(objection: Objection) -> Need:
     word = Text("{name} answered your objection:", name=who(objection.answerer))
     if objection.kind == Kind.COMMENT:
         word = Text("{name} answered your comment:", name=who(objection.answerer))
+    if objection.unconfirmed:
+        word = Text("{name} answered what came by e-mail in your name:", name=who(objection.answerer))
     asks = Text("The proposal stays as it is. Does this resolve it?")
     if objection.resolution == Resolution.CHANGES:
         asks = Text("The proposal changes. Does this resolve it?")

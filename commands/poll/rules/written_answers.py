@@ -21,9 +21,7 @@ _WORDS: Final[Mapping[str, EnglishWords]] = {
 }
 """Fewer than people can type in a chat: "ok" may also mean that the e-mail has arrived."""
 _BECAUSE: Final = r"[\s,;:.–—-](?={because}\b)"
-_SALUTATION: Final = (
-    r"(?:{dear}|{hello}|hi|good (?:morning|afternoon|evening))\b[^,.!:\n，！：،]{0,40}[,.!:\n，！：،]\s*"
-)
+_SALUTATION: Final = r"(?:{dear}|{hello}|hi|good (?:morning|afternoon|evening))\b.{0,40}?[,.!:\n，！：،]\s*"
 _STOP: Final = r"[,.!，。！،]"
 """Behind it, a line may go on with the answer once more, or with a greeting."""
 _RESERVED: Final = (

@@ -53,23 +53,33 @@ class PostOffice:
 
     async def answer(self) -> EmailMessage:
         """The next e-mail that somebody gets."""
+        async with asyncio.timeout(PATIENCE):
+            while not self.site.letters.interaction:
+                await self.subjects()  # It takes a moment, in which Convenor reads.
+                await self.site.settles()
         return await self.site.letters.next()
 
-    async def holds(self, *subjects: str) -> None:
-        """Waits until just these lie in the mailbox, unread."""
+    async def subjects(self) -> list[str]:
+        """Of what lies in the mailbox."""
+        flags = {MailMessageFlags.SEEN: " (read)", MailMessageFlags.FLAGGED: " (set aside)"}
 
         def look() -> list[str]:
             with mailbox.opened(self.url) as box:
-                found = box.fetch(mark_seen=False)
-                return [each.subject + " (read)" * (MailMessageFlags.SEEN in each.flags) for each in found]
+                found = box.fetch(mark_seen=False, headers_only=True)
+                return [each.subject + "".join(flags.get(flag, "") for flag in each.flags) for each in found]
 
+        return await asyncio.to_thread(look)
+
+    async def holds(self, *subjects: str) -> None:
+        """Waits until just these lie in the mailbox, unread. Then what Convenor answers has gone."""
         left: list[str] | None = None
         try:
             async with asyncio.timeout(PATIENCE):
                 while left != [*subjects]:
-                    left = await asyncio.to_thread(look)
+                    left = await self.subjects()
         except TimeoutError:
             raise AssertionError(f"in the mailbox: {left}") from None
+        await self.site.settles()
 
 
 @asynccontextmanager

@@ -1,0 +1,92 @@
+"""Answers as mail programs write them, and e-mails that are made to hold us up."""
+
+from __future__ import annotations
+
+from email.message import EmailMessage
+
+import pytest
+
+from adapters.web import incoming
+from adapters.web.mail_reader import MailReader, Unreadable
+
+US, OWN = "bot@example.org", "The islands are missing."
+ASKED = "Shall we publish the draft?\nCloses Tuesday."
+QUOTED = "> Shall we publish the draft?\n>\n> Closes Tuesday."
+LIST = "Convenor via Dnswg <dnswg@example.org>"
+ON = f"On Tue, 1 Dec 2026 at 09:00, {LIST} wrote:"
+HEADERS = f"From: {LIST}\nSent: Tuesday, December 1, 2026 9:00 AM\nTo: dnswg\nSubject: Vote"
+HTML_HEADERS = (
+    "<b>From:</b> Convenor via Dnswg<br><b>Sent:</b> Tuesday<br><b>To:</b> dnswg<br><b>Subject:</b> Vote"
+)
+WRITTEN = {
+    "above": f"{OWN}\n\n{ON}\n{QUOTED}",
+    "below": f"{ON}\n{QUOTED}\n\n{OWN}\n\n-- \nZoe Adler",
+    "between": f"{ON}\n> Shall we publish the draft?\n\n{OWN}\n\n> Closes Tuesday.",
+    "wrote, in two lines": f"{OWN}\n\nOn Tue, 1 Dec 2026 at 09:00, Convenor via Dnswg <\ndnswg@example.org> wrote:\n\n{QUOTED}",
+    "wrote, alone": f"{OWN}\n\nOn Tue, 1 Dec 2026 at 09:00, {LIST}\nwrote:\n\n{QUOTED}",
+    "wrote, in three lines": f"{OWN}\n\nOn Tue, 1 Dec 2026 at 09:00, Convenor\nvia Dnswg <dnswg@example.org>\nwrote:\n{QUOTED}",
+    "wrote, quoted": f"{OWN}\n\n> {ON}\n>\n{QUOTED}",
+    "wrote, and no sign": f"{OWN}\n\n    {ON}\n\n {ASKED}",
+    "French": f"{OWN}\n\nLe mar. 1 déc. 2026 à 09:00, {LIST} a\nécrit\xa0:\n\n{QUOTED}",
+    "Russian": f"{OWN}\n\nвт, 1 дек. 2026 г. в 09:00, Convenor via Dnswg <\ndnswg@example.org>:\n\n{QUOTED}",
+    "Arabic": f"{OWN}\n\n\u202bفي الثلاثاء، 1 ديسمبر 2026 في 9:00 ص كتب {LIST}:\u202c\n\n{QUOTED}",
+    "Chinese": f"{OWN}\n\n{LIST} 于2026年12月1日周二 09:00写道：\n\n{QUOTED}",
+    "headers": f"{OWN}\n\n{HEADERS}\n\n{ASKED}",
+    "headers below a line": f"{OWN}\n\n________________________________\n{HEADERS}\n\n{ASKED}",
+    "original message": f"{OWN}\n\n-----Original Message-----\n{HEADERS}\n\n{ASKED}",
+    "headers in Chinese": f"{OWN}\n\n发件人: {LIST}\n发送时间: 2026年12月1日 9:00\n收件人: dnswg\n\n{ASKED}",
+    "footer of a list": f"{OWN}\n_______________________________________________\ndnswg mailing list",
+    "HTML": f'<div>{OWN}</div><div class="gmail_quote"><div>On Tue, Convenor wrote:<br></div>'
+    f"<blockquote>\n  <div>\n <h2>{ASKED}</h2></div></blockquote></div>",
+    "HTML, below": f'<div>On 01/12/2026 09:00, Convenor wrote:</div><blockquote type="cite">\n <b>{ASKED}</b>'
+    f"<br>\n more</blockquote><p>{OWN}</p>",
+    "HTML with headers": f'<style>p {{}}</style><p>{OWN}</p><hr><div id="divRplyFwdMsg">{HTML_HEADERS}</div><p>{ASKED}</p>',
+    "HTML without blockquote": f'<div>{OWN}</div><div class="yahoo_quoted"><div> On Tuesday, Convenor wrote: </div>'
+    f"<div><p>{ASKED}</p></div></div>",
+}  # fmt: skip
+
+
+def written(text: str, **headers: str) -> bytes:
+    mail = EmailMessage()
+    for name, value in {"From": "zoe@registry.example", **headers}.items():
+        mail[name] = value
+    mail.set_content(text, subtype="html" if text.startswith("<") else "plain")
+    return mail.as_bytes()
+
+
+@pytest.mark.parametrize("way", WRITTEN)
+def test_only_their_own_words_are_read(way: str) -> None:
+    assert incoming.read(written(WRITTEN[way]), US).text == OWN
+
+
+def test_a_condition_is_not_taken_for_the_line_above_a_quote() -> None:
+    own = "Yes\nOn one condition"
+    assert incoming.read(written(f"{own}\n{ON}\n{QUOTED}"), US).text == own
+
+
+@pytest.mark.parametrize(
+    ("text", "headers", "is_away"),
+    [
+        ("Back in May.", {"Subject": "Automatic reply: Vote by Tuesday"}, True),
+        ("Back in May.", {"Subject": "[dnswg] Réponse automatique : Vote"}, True),
+        ("Back in May.", {"Subject": "Re: Vote by Tuesday (Out of office)"}, True),
+        ("Back in May.", {"X-Autoreply": "yes"}, True),
+        ("Back in May.", {"Precedence": "auto_reply"}, True),
+        ("Thank you for your message. I am out of the office until 4 January.", {}, True),
+        ("I am on holiday, but the islands are missing.", {}, False),
+        (OWN, {"Subject": "Re: Vote by Tuesday: Out of office rules?", "Precedence": "list"}, False),
+    ],
+)
+def test_holiday_replies_without_the_usual_header(text: str, headers: dict[str, str], is_away: bool) -> None:
+    mail = incoming.read(written(text, **headers), US)
+    assert (mail.is_automatic or mail.seems_away) is is_away
+
+
+async def test_an_email_that_takes_too_long_ends_only_the_process_that_reads_it() -> None:
+    reader = MailReader(US, seconds=0.05)
+    try:
+        with pytest.raises(Unreadable):
+            await reader.read(b"Content-Type: text/html\n\n" + b"<b>" * 80_000)
+        assert (await reader.read(written(OWN))).text == OWN
+    finally:
+        await reader.close()
