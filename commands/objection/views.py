@@ -256,13 +256,13 @@ def without_support(objection: Objection) -> Need:
     )
 
 
-def unanswered(question: str, names: Sequence[str]) -> Words:
+def unanswered(question: str, names: Sequence[Words]) -> Words:
     """To coordinators, about the objections to one proposal."""
     return Plural(
         "{names} waits for an answer to an objection: {question}",
         "{names} wait for an answer to an objection: {question}",
         n=len(names),
-        names=listing(*map(who, names)),
+        names=listing(*names),
         question=question,
     )
 

@@ -4,6 +4,7 @@ over and over, on many connections at once. tests/bench/border.py runs them, and
 from __future__ import annotations
 
 import asyncio
+import imaplib
 import json
 import re
 import sys
@@ -19,6 +20,9 @@ from tests.adapters.slack.people import signed
 
 STRANGER = "203.0.113.7"
 """Where all of it comes from, as the proxy says."""
+LIST, POST = "dnswg@example.org", "a-post-in-the-archive"
+"""The group's mailing list, and the mark of a question there."""
+MAILS_A_SECOND = 20
 LONGEST = 60.0
 """Seconds after which an attacker ends in any case."""
 _FORM = "application/x-www-form-urlencoded"
@@ -37,6 +41,8 @@ class Target:
     """With it Slack signs what that member does there."""
     slack: str
     """Where Slack takes answers."""
+    mailbox: str
+    """The port of the mailbox in which e-mails to Convenor arrive."""
 
 
 Requests = Callable[[Target], Iterator[bytes]]
@@ -50,6 +56,8 @@ class Attack:
     requests: Requests
     connections: int = 32
     pause: float = 0.0
+    by_mail: bool = False
+    """The requests are e-mails, and go into the mailbox."""
 
 
 def request(
@@ -212,6 +220,40 @@ ATTACKS = {
 }  # fmt: skip
 
 
+def mails(*bodies: tuple[str, str]) -> Requests:
+    """Answers to the question on the list, each with its own headers and text, from ever new addresses."""
+
+    def written(target: Target) -> Iterator[bytes]:
+        for number, (headers, text) in zip(_NUMBERS, cycle(bodies), strict=False):
+            own = f"From: a{number}@example.org\nTo: {LIST}\nMessage-ID: <{number}@example.org>\n"
+            yield f"{own}In-Reply-To: <{POST}@example.org>\n{headers}\n{text}".encode()
+
+    return written
+
+
+_HTML = "Content-Type: text/html\n"
+ATTACKS |= {
+    "mail_texts": Attack(
+        "e-mails of 59 and 250 kB whose text takes parsers the square of its length",
+        mails(
+            ("", "bot@example.org\n>\n" * 3300), ("", "a\n" + "\n" * 29_000 + ">\n" * 15_000),
+            (_HTML, "<a " * 20_000), (_HTML, "<b>x" * 60_000), ("", "From: a\n" * 30_000), ("", "yes" + " ," * 30_000),
+        ),
+        by_mail=True,
+    ),
+    "mail_headers": Attack(
+        "the same for their headers",
+        mails(
+            (f"Cc: {'(' * 59_000}\n", "a"), (f"Reply-To: {'a@b.example, ' * 15_000}\n", "a"),
+            (f"Content-Type: text/plain; a=\"{';' * 59_000}\n", "a"), (f"References: {'<a@example.org> ' * 15_000}\n", "a"),
+            (f"Reply-To: {'=?utf-8?q?a?= ' * 4200} <a@b.example>\n", "a"),
+        ),
+        by_mail=True,
+    ),
+    "mail_comments": Attack("comments by e-mail", mails(("", "A word. " * 240)), by_mail=True),
+}  # fmt: skip
+
+
 # The attacker, a process of its own
 
 
@@ -269,13 +311,29 @@ async def _send(writer: asyncio.StreamWriter, sent: bytes, pause: float) -> None
         writer.write(body[place : place + 1])
 
 
+def _send_mails(written: Iterator[bytes], port: int, seconds: float) -> Mapping[str, int]:
+    """How many went into the mailbox."""
+    until, sent = time.monotonic() + seconds, 0
+    with imaplib.IMAP4("127.0.0.1", port) as box:
+        box.login("bot", "secret")
+        while time.monotonic() < until:
+            box.append("INBOX", "", "", next(written))
+            sent += 1
+            time.sleep(1 / MAILS_A_SECOND)
+    return {"e-mails": sent}
+
+
 def main() -> None:
     name, seconds, port, *known = sys.argv[1:]
     attack = ATTACKS[name]
-    requests = attack.requests(Target(int(port), *known))
+    target, lasts = Target(int(port), *known), min(float(seconds), LONGEST)
+    requests = attack.requests(target)
     next(requests)  # What it needs first is asked for now.
     print("ready", flush=True)
-    answered = asyncio.run(_attack(attack, requests, int(port), min(float(seconds), LONGEST)))
+    if attack.by_mail:
+        answered = _send_mails(requests, int(target.mailbox), lasts)
+    else:
+        answered = asyncio.run(_attack(attack, requests, target.port, lasts))
     print(json.dumps(answered), flush=True)
 
 

@@ -23,16 +23,20 @@ from aiohttp import ClientError, ClientSession, web
 from adapters.console.gateway import Recorder
 from adapters.console.stage import pass_time
 from adapters.web.links import Links, Pass, Use
+from adapters.web.mailbox import opened
 from bot.addresses import AccountRef, ChannelRef
 from bot.app.wiring import App, build
 from bot.boundary import Door, PlatformFacts, Reply, Request
 from bot.frozen import frozen
-from bot.ports import ADDRESSES
+from bot.ports import ADDRESSES, SentLetter
 from bot.system import SystemClock, VirtualClock
+from storage.groups import groups
+from storage.polls import polls
+from storage.session import Session
 from storage.vault import StoredVault
 from tests.adapters.program import WORDS, environment, free_port
 from tests.adapters.slack.people import signed
-from tests.bench.attacks import ATTACKS
+from tests.bench.attacks import ATTACKS, LIST, POST
 from tests.bench.hall import folder
 
 MEMBERS, POLLS, ACTIONS, MAILS = 300, 60, 100, 300
@@ -94,7 +98,16 @@ async def prepared(place: Path) -> None:
     vault = StoredVault(app.store, _KEY)
     for number in range(MAILS):
         await vault.put(ADDRESSES, f"web:/someone{number}", f"someone{number}@example.org")
+    await app.store.write(lambda tx: _post_on_list(tx, now))
     await app.close()
+
+
+def _post_on_list(tx: Session, now: datetime) -> None:
+    """The last question stands on a mailing list, where everybody can answer it."""
+    poll = polls.by_number(tx, 1, POLLS, None)
+    assert poll is not None
+    groups.add_home(tx, poll.group_id, str(ChannelRef("web", "", LIST)), now)
+    tx.keep_letter(SentLetter(POST, AccountRef("web", "", LIST), (poll.key,), "", now, poll.closes_at))
 
 
 async def _says(
@@ -115,11 +128,12 @@ async def _says(
 
 @frozen
 class Program:
-    """`slack`: where it reaches Slack."""
+    """`slack`: where it reaches Slack. `mailbox`: the port where it reads e-mails."""
 
     port: int
     process: int
     slack: str
+    mailbox: int
 
     @property
     def worked(self) -> float:
@@ -133,7 +147,7 @@ class Program:
 
 @asynccontextmanager
 async def running(place: Path) -> AsyncIterator[Program]:
-    port = free_port()
+    port, mailbox = free_port(), free_port()
     platforms = web.Application()
     platforms.router.add_route("*", "/{path:.*}", _answer)
     runner = web.AppRunner(platforms, access_log=None)
@@ -145,18 +159,38 @@ async def running(place: Path) -> AsyncIterator[Program]:
         DISCORD_TOKEN="a", DISCORD_PUBLIC_KEY="ab" * 32, CONVENOR_DISCORD_API_URL=url,
         CONVENOR_WEB_PORT=str(port), CONVENOR_WEB_URL=f"http://127.0.0.1:{port}", CONVENOR_SECRET_KEY=_KEY,
         CONVENOR_SMTP_URL="smtp://127.0.0.1:9", CONVENOR_MAIL_FROM="bot@example.org",
-        CONVENOR_TRUSTED_PROXY="127.0.0.1",
+        CONVENOR_TRUSTED_PROXY="127.0.0.1", CONVENOR_IMAP_URL=f"imap://bot:secret@127.0.0.1:{mailbox}",
     )  # fmt: skip
     with (place / "log").open("wb") as log:
+        words = f"--host 127.0.0.1 --port {mailbox} --no-tls --no-service managesieve dict --demo-user bot"
+        office = await asyncio.create_subprocess_exec(
+            "nice",
+            Path(sys.executable).with_name("pymap"),
+            *words.split(),
+            "--demo-password",
+            "secret",
+            stderr=log,
+        )
+        await _listens(mailbox)
         process = await asyncio.create_subprocess_exec(
             *WORDS, "run", env=given, cwd=place, stdout=log, stderr=log
         )
         try:
-            yield Program(port, process.pid, url)
+            yield Program(port, process.pid, url, mailbox)
         finally:
-            process.terminate()
-            await process.wait()
+            for each in (process, office):
+                each.terminate()
+                await each.wait()
             await runner.cleanup()
+
+
+async def _listens(port: int) -> None:
+    async with asyncio.timeout(60):
+        while True:
+            with suppress(OSError):
+                (await asyncio.open_connection("127.0.0.1", port))[1].close()
+                return
+            await asyncio.sleep(0.1)
 
 
 async def _answer(request: web.Request) -> web.Response:
@@ -229,7 +263,14 @@ async def measured(place: Path, names: list[str]) -> AsyncIterator[tuple[str, Vo
         await voters.vote_for(MEMBERS / RATE)  # Everybody is known from then on.
         yield "nobody", Votes(await voters.vote_for(SECONDS), {})
         for name in names:
-            known = (str(SECONDS + 1), str(program.port), session, _SECRET, program.slack)
+            known = (
+                str(SECONDS + 1),
+                str(program.port),
+                session,
+                _SECRET,
+                program.slack,
+                str(program.mailbox),
+            )
             attacker = await asyncio.create_subprocess_exec(
                 "nice",
                 sys.executable,
@@ -246,6 +287,13 @@ async def measured(place: Path, names: list[str]) -> AsyncIterator[tuple[str, Vo
             yield name, Votes(votes, json.loads(await attacker.stdout.readline()))
             await attacker.wait()
             await voters.calm()
+            await asyncio.to_thread(_empty, program.mailbox)
+
+
+def _empty(port: int) -> None:
+    """What an attacker has left in the mailbox is no part of the next attack."""
+    with opened(f"imap://bot:secret@127.0.0.1:{port}") as box:
+        box.delete(box.uids())
 
 
 async def _main(names: list[str]) -> None:

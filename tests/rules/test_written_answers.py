@@ -36,8 +36,8 @@ def test_what_is_certain_is_a_vote(text: str, choice: str, reason: str) -> None:
         "Yes\n\nbut not before May", "Yes\nSection 3 must change first.", "yes\n\nNo", "Yes?", "👍",
         "yes\n但第三节必须改一下吧",
         "no problem", "Not yes", "yes unless Ben objects", "2",
-        "Dear all", "Yes, maybe", "Yes, thanks, will read it", "Yes. No.", "Thanks", "I agree with Ben", "Dear all, yes?",
-        "Hi if Ben agrees, yes", "Dear all, yes. Kind regards\nPS: but not section 3", "Yes, Tuesday", "Yes...",
+        "Dear all", "Yes, maybe", "Yes, thanks, will read it", "Yes. No.", "Thanks", "I agree with Ben",
+        "Hi if Ben agrees, yes", "Dear all, yes. Kind regards\nPS: but not section 3", "Yes, Tuesday", "Dear all, yes?",
     ],
 )  # fmt: skip
 def test_what_is_not_certain_is_none(text: str) -> None:

@@ -32,7 +32,17 @@ class PostOffice:
     url: str
 
     async def replies(self, to: EmailMessage, text: str, **headers: str) -> EmailMessage:
-        """Answers an e-mail as people do. `headers`: others than usual, with `_` for `-`; empty for none."""
+        """Writes it, and sends it."""
+        mail = self.reply(to, text, **headers)
+        await self.posts(mail)
+        return mail
+
+    async def arrives(self, mail: EmailMessage) -> None:
+        """In the mailbox, by another way than our mail server."""
+        await self.site.letters.mailboxes[US](mail.as_bytes())
+
+    def reply(self, to: EmailMessage, text: str, **headers: str) -> EmailMessage:
+        """An answer as people write it. `headers`: others than usual, with `_` for `-`; empty for none."""
         mail = EmailMessage()
         given = {
             "From": str(to["To"]), "To": US, "Subject": f"Re: {to['Subject']}",
@@ -44,7 +54,6 @@ class PostOffice:
                 mail[name] = value
         quoted = "".join(f"> {line}\n" for line in str(to.get_body(("plain",))).splitlines())
         mail.set_content(f"{text}\n\nOn Tue, Convenor <{US}> wrote:\n{quoted}")
-        await self.posts(mail)
         return mail
 
     async def posts(self, mail: EmailMessage | bytes, to: str = US) -> None:

@@ -63,7 +63,8 @@ async def test_a_last_call_on_a_mailing_list(story_url: str, hides: bool) -> Non
         ):
             assert (await ana.says(line)).ok, line
         question = await people.post(1)
-        assert question["Subject"] == "May Clocks WG post here?"
+        assert question["Subject"] == "May a group post here?"
+        assert "“Clocks WG”" in text_of(question)
         assert "This list was asked already." in (await ana.says(f"/group home add {LIST}")).text
         code = text_of(question).partition("code=")[2].split()[0]
         assert "Only a coordinator" in (await ben.says(f"/group allow {code}")).text
@@ -79,8 +80,8 @@ async def test_a_last_call_on_a_mailing_list(story_url: str, hides: bool) -> Non
         await people.hears(ZOE, "Who has the slides of last week?")
         await office.holds()
         inbox = await ana.says("/inbox")
-        assert f"Zoe Adler, on dnswg: {LATE}" in inbox.text
-        assert "Mal Okafor, on dnswg:" in inbox.text
+        assert f"Zoe Adler ⟦by e-mail, not confirmed⟧, on dnswg: {LATE}" in inbox.text
+        assert "Mal Okafor ⟦by e-mail, not confirmed⟧, on dnswg:" in inbox.text
         assert "slides" not in inbox.text
         assert isinstance(world.answer, Reply)
         shown = world.answer.blocks

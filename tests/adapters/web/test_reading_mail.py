@@ -22,9 +22,9 @@ WRITTEN = {
     "above": f"{OWN}\n\n{ON}\n{QUOTED}",
     "below": f"{ON}\n{QUOTED}\n\n{OWN}\n\n-- \nZoe Adler",
     "between": f"{ON}\n> Shall we publish the draft?\n\n{OWN}\n\n> Closes Tuesday.",
-    "wrote, in two lines": f"{OWN}\n\nOn Tue, 1 Dec 2026 at 09:00, Convenor via Dnswg <\ndnswg@example.org> wrote:\n\n{QUOTED}",
+    "wrote, in two lines": f"{OWN}\n\nOn 1 Dec 2026, Convenor via Dnswg <\ndnswg@example.org> wrote:\n\n{QUOTED}",
     "wrote, alone": f"{OWN}\n\nOn Tue, 1 Dec 2026 at 09:00, {LIST}\nwrote:\n\n{QUOTED}",
-    "wrote, in three lines": f"{OWN}\n\nOn Tue, 1 Dec 2026 at 09:00, Convenor\nvia Dnswg <dnswg@example.org>\nwrote:\n{QUOTED}",
+    "wrote, in three lines": f"{OWN}\n\nOn 1 Dec 2026, Convenor\nvia Dnswg <dnswg@example.org>\nwrote:\n{QUOTED}",
     "wrote, quoted": f"{OWN}\n\n> {ON}\n>\n{QUOTED}",
     "wrote, and no sign": f"{OWN}\n\n    {ON}\n\n {ASKED}",
     "French": f"{OWN}\n\nLe mar. 1 déc. 2026 à 09:00, {LIST} a\nécrit\xa0:\n\n{QUOTED}",
@@ -40,7 +40,7 @@ WRITTEN = {
     f"<blockquote>\n  <div>\n <h2>{ASKED}</h2></div></blockquote></div>",
     "HTML, below": f'<div>On 01/12/2026 09:00, Convenor wrote:</div><blockquote type="cite">\n <b>{ASKED}</b>'
     f"<br>\n more</blockquote><p>{OWN}</p>",
-    "HTML with headers": f'<style>p {{}}</style><p>{OWN}</p><hr><div id="divRplyFwdMsg">{HTML_HEADERS}</div><p>{ASKED}</p>',
+    "HTML with headers": f"<style>p {{}}</style><p>{OWN}</p><hr><div>{HTML_HEADERS}</div><p>{ASKED}</p>",
     "HTML without blockquote": f'<div>{OWN}</div><div class="yahoo_quoted"><div> On Tuesday, Convenor wrote: </div>'
     f"<div><p>{ASKED}</p></div></div>",
 }  # fmt: skip

@@ -7,20 +7,24 @@ import shutil
 from asyncio.subprocess import PIPE, STDOUT
 from collections.abc import AsyncIterator
 from email.message import EmailMessage
+from functools import partial
 from pathlib import Path
 
 import pytest
 
 from adapters.web import incoming
-from adapters.web.replies import A_DAY
+from adapters.web.mailbox import Handling, Mailbox
 from bot.addresses import ChannelRef
-from bot.boundary import Door, Reply, Request
+from bot.boundary import Door, Nobody, Request
+from bot.codec import unpack_reply
 from bot.offers import LETTER_ANSWER
+from commands.letter.handlers import A_DAY
+from storage.letters import answer as answer_of
 from tests.adapters.web.post_office import US, PostOffice, opened_office
-from tests.adapters.web.site import link_in, text_of
+from tests.adapters.web.site import link_in, opened, text_of
 from tests.adapters.web.test_invitations import HLA, KAJA, begun, invites, letters
 from tests.surfaces.book import as_in_book
-from tests.world import Actor
+from tests.world import PATIENCE, Actor
 
 OTHER = "k@elsewhere.example"
 
@@ -55,27 +59,96 @@ async def test_an_answer_is_counted_once_and_deleted(office: PostOffice) -> None
     await office.holds()
     assert "Votes so far: 1 of 3" in await votes(ana)
     assert not office.site.letters.take(), "what comes twice is answered once"
-    await office.replies(answer, "No")
-    assert (await office.answer())["Subject"] == "Counted: no"
+    await office.replies(letter, "No")
+    second = await office.answer()
+    assert second["Subject"] == "Change your vote?"
+    await office.replies(second, "No")
+    assert (await office.answer())["Subject"] == "Change your vote?", "only the page can confirm it"
+    browser = office.site.visitor()
+    page = await browser.reads(link_in(second))
+    assert 'value="no" checked' in page.text
+    assert "You changed your vote" in (await browser.presses("Vote", page, **{"f-choice": "no"})).said
     assert "Votes so far: 1 of 3" in await votes(ana)
 
 
 async def test_our_answers_are_as_in_the_book(office: PostOffice) -> None:
     ana, letter = await invited(office)
     mark = str(letter["Message-ID"]).strip("<>").partition("@")[0]
-    sent = await office.site.world.reads(lambda tx: tx.letter(mark))
-    assert sent is not None
-    where, question = ChannelRef.private(sent.account), "Shall we publish the draft?"
+    where, question = ChannelRef("web", "", "@somebody"), "Shall we publish the draft?"
     for surface, text in (
         ("letter-unclear", "Yes, but section 3 …"),
         ("letter-counted", "yes because it is short"),
+        ("letter-second", "no"),
     ):
-        given = {"letter": mark, "text": text}
-        request = Request(surface, sent.account, where, Door.FORM, path=LETTER_ANSWER, given=given)
-        reply = await office.site.world.sends(request)
-        assert isinstance(reply, Reply)
-        shown = [block for block in reply.blocks if "Welcome" not in str(block)]
+        given = {"letter": mark, "text": text, "message": "<1@home.example>"}
+        request = Request(surface, Nobody.PLACE, where, Door.PLACE, path=LETTER_ANSWER, given=given)
+        await office.site.world.app.engine.handle(request)
+        promised = await office.site.world.reads(partial(answer_of, key=surface))
+        assert promised is not None
+        shown = unpack_reply(promised.reply).blocks[:-1]  # The last one ends our e-mails.
         as_in_book(surface, shown, question=question, text=text, reason="because it is short", who=ana.name)
+
+
+async def test_an_answer_waits_for_the_mail_server(office: PostOffice) -> None:
+    """It is promised with the vote, so the e-mail can go from the mailbox at once."""
+    ana, letter = await invited(office)
+    office.site.letters.away = True
+    for text in ("Maybe", "Dear all, I agree. Kind regards"):
+        await office.arrives(office.reply(letter, text))
+    await office.holds()
+    assert "Votes so far: 1 of 3" in await votes(ana)
+    assert not await letters(office.site, minutes=5)
+    office.site.letters.away = False
+    await office.site.world.passes(minutes=10)
+    assert [each["Subject"] for each in office.site.letters.take()] == ["Post this?", "Counted: yes"]
+
+
+async def test_two_instances_answer_once(postgres_url: str) -> None:
+    async with (
+        opened_office(postgres_url) as office,
+        opened(postgres_url, CONVENOR_IMAP_URL=office.url) as other,
+    ):
+        _, letter = await invited(office)
+        await other.world.passes(minutes=1)
+        for number in range(A_DAY):
+            await office.replies(letter, f"Thought {number}.")
+        await office.holds()
+        await other.settles()
+        answered = [each["In-Reply-To"] for site in (office.site, other) for each in site.letters.take()]
+        assert len(answered) == len(set(answered)) == A_DAY
+
+
+async def test_yes_counts_only_if_the_email_held_the_whole_text_and_asked_one_thing(
+    office: PostOffice,
+) -> None:
+    ana, letter = await invited(office)
+    await office.replies(letter, "yes")
+    await office.answer()
+
+    async def asked(*lines: str) -> tuple[str, str]:
+        """What Kaja reads, and what we say to her "I agree"."""
+        for line in lines:
+            assert (await ana.says(line)).ok, line
+        mail = (await letters(office.site, days=1))[KAJA]
+        await office.replies(mail, "I agree")
+        said = await office.answer()
+        return " ".join(text_of(mail).split()), str(said["Subject"])
+
+    text, said = await asked(
+        '/call "The plan" text:"It costs 40 dollars." parts:"Purpose\nAccess" closes:"in 30 days"'
+    )
+    assert "It costs 40 dollars. 1 Purpose 2 Access" in text
+    assert said == "Counted: agree"
+    text, said = await asked(
+        f'/poll "Adopt the report?" text:"{"word " * 300} And we disband." closes:"in 30 days"'
+    )
+    assert (text.count("word"), "disband" in text, "Or answer" in text) == (300, False, False)
+    assert said == "Please vote on the page"
+    text, said = await asked('/poll "Publish it?" closes:"in 30 days"', '/meeting plan "in 9 days 14:00"')
+    assert "2 things wait" in text
+    assert said == "Please vote on the page"
+    assert "Votes so far: 0 of 3" in await votes(ana, "P-3")
+    assert "Votes so far: 0 of 3" in await votes(ana, "P-4")
 
 
 async def test_what_is_not_certain_is_no_vote(office: PostOffice) -> None:
@@ -124,19 +197,21 @@ async def test_a_longer_text_becomes_a_comment_or_an_objection(office: PostOffic
 
 async def test_several_secret_changed_and_closed_questions(office: PostOffice) -> None:
     ana, letter = await invited(office)
+    assert (await ana.says('/poll amend P-1 text:"With the names of all members."')).ok
     await office.replies(letter, "yes")
-    await office.answer()
+    changed = await office.answer()
+    assert changed["Subject"] == "The question has changed"
+    browser = office.site.visitor()
+    await browser.presses("Yes", await browser.reads(link_in(changed)))
     assert (await ana.says('/poll "Who pays?" options:"Members|The fund" closes:"in 5 days"')).ok
     assert (await ana.says('/poll "Meet in May?" closes:"in 5 days"')).ok
     both = (await letters(office.site, days=2))[KAJA]
     assert "Or answer" not in text_of(both)
     await office.replies(both, "yes")
-    assert (await office.answer())["Subject"] == "Which question?"
+    assert (await office.answer())["Subject"] == "Please answer on the page"
     await office.replies(both, "P-2: 2")
-    assert (await office.answer())["Subject"] == "Counted: 2 (The fund)"
-    assert (await ana.says('/poll amend P-3 "Meet in June?"')).ok
-    await office.replies(both, "P-3 yes")
-    assert (await office.answer())["Subject"] == "The question has changed"
+    assert "Who pays?" in (await office.site.visitor().reads(link_in(await office.answer()))).said
+    assert "Votes so far: 0 of 3" in await votes(ana, "P-2")
 
     assert (await ana.says('/poll "Whom do we send?" options:"Ana|Ben" secret:yes closes:"in 4 days"')).ok
     secret = (await letters(office.site, days=1))[KAJA]
@@ -206,11 +281,28 @@ async def test_machines_do_not_talk_for_ever_and_broken_emails_harm_nothing(offi
     huge.add_attachment(b"x" * incoming.MOST, maintype="image", subtype="png", filename="x.png")
     read = incoming.read(huge.as_bytes(), US)
     assert (read.text, read.has_files) == ("yes", True)
-    await office.holds()
-    assert len(office.site.letters.take()) == A_DAY
     deep = b"".join(b"Content-Type: multipart/mixed; boundary=b%d\n\n--b%d\n" % (n, n) for n in range(2000))
-    with pytest.raises(ValueError, match="broken"):
-        incoming.read(mark + deep, US)
+    await office.posts(b"Subject: Deep\n" + mark + deep)
+    await office.replies(letter, "yes")
+    await office.holds("Deep (set aside)")
+    said = [each["Subject"] for each in office.site.letters.take()]
+    assert (len(said), said[-1]) == (A_DAY + 1, "Counted: yes"), "that is always told"
+    assert office.site.platform.set_aside() == 1
+
+    taken: list[bytes] = []  # After a new start, the next e-mail is the first that is read.
+    is_taken = asyncio.Event()
+
+    async def take(raw: bytes, is_whole: bool) -> Handling:
+        taken.append(raw)
+        is_taken.set()
+        return Handling.LEAVE
+
+    await office.posts(b"Subject: Next\n\n")
+    again = asyncio.create_task(Mailbox(office.url, office.site.world.stage.clock).run(take))
+    await asyncio.wait_for(is_taken.wait(), PATIENCE)
+    again.cancel()
+    await asyncio.gather(again, return_exceptions=True)
+    assert taken[0].startswith(b"Subject: Next")
 
 
 @pytest.mark.parametrize("program", ["s-nail", "swaks"])
