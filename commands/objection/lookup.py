@@ -191,7 +191,7 @@ def coming(context: ReportContext[Session]) -> Iterable[Item]:
     unanswered = objections.unanswered(context.tx, context.group.id)
     for _, against in groupby(unanswered, key=lambda each: each.poll_id):
         first, *others = against
-        names = [api.author(each) for each in (first, *others)]
+        names = [author(each) for each in (first, *others)]
         yield Item(first.closes_at, views.unanswered(first.question, names), urgent=True)
 
 

@@ -245,7 +245,8 @@ ATTACKS |= {
         "the same for their headers",
         mails(
             (f"Cc: {'(' * 59_000}\n", "a"), (f"Reply-To: {'a@b.example, ' * 15_000}\n", "a"),
-            (f"Content-Type: text/plain; a=\"{';' * 59_000}\n", "a"), (f"References: {'<a@example.org> ' * 15_000}\n", "a"),
+            (f"Content-Type: text/plain; a=\"{';' * 59_000}\n", "a"),
+            (f"References: {'<a@example.org> ' * 15_000}\n", "a"),
             (f"Reply-To: {'=?utf-8?q?a?= ' * 4200} <a@b.example>\n", "a"),
         ),
         by_mail=True,
