@@ -18,7 +18,7 @@ from bot.text import Text, Words
 from commands.objection import comment_views, effects, guards, nameless, offered, views
 from commands.objection import comments as comment_lists
 from commands.objection.commands import LIVE, Kind, Resolution, Show, State
-from commands.poll.api import own_number
+from commands.poll.api import author, own_number
 from storage import record
 from storage.db.normalize import matching
 from storage.groups import seats
