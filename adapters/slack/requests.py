@@ -11,6 +11,7 @@ from typing import Any, Protocol
 
 from adapters.slack.answers import Answers, origin_of
 from adapters.slack.interaction import Interaction, Payload, part, sound
+from adapters.slack.lookout import PRIVATE_CHANNELS
 from adapters.slack.markup import PLATFORM, unescaped, unformatted, unlinked
 from adapters.slack.modals import (
     Origin,
@@ -29,7 +30,6 @@ from adapters.slack.user_groups import UserGroups, marked
 from bot.blocks import Paragraph
 from bot.boundary import Answer, Door, Form, PlatformFacts, Reader, Reply, Request
 from bot.frozen import frozen
-from bot.moments import known_zone
 from bot.pages import wanted_page
 from bot.parse.token import unpack, unpack_pick
 from bot.refusals import Fault, Why
@@ -237,14 +237,15 @@ class Reception:
 
     async def _known(self, interaction: Interaction) -> PlatformFacts:
         profile = await self._names.of(interaction.team, interaction.user)
-        return PlatformFacts(
+        # Only public channels have a name.
+        sees_members = (
+            interaction.channel_name or await self._names.may(interaction.team, PRIVATE_CHANNELS) is not False
+        )
+        return profile.facts(
             name=profile.name or interaction.name,
-            current=bool(profile.name),
-            locale=profile.locale,
-            zone=known_zone(profile.zone) or "",
             administrator=profile.administrator,
             channel=interaction.channel_name,
-            hears_who_leaves=await self._names.hears_who_leaves(interaction),
+            needs_to_see="" if sees_members else PRIVATE_CHANNELS,
             may_pin=await self._names.may(interaction.team, "pins:write") is not False,
             picks_from=interaction.team,
             picks_roles=True,

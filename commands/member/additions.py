@@ -66,9 +66,7 @@ def add(call: Call[Session], command: Add) -> Reply:
             known[before.number] = before.name
     call.emit(MembersChanged(tuple(added)))
     if role is not None:  # Who comes into it later is a member, too.
-        call.emit(
-            RoleFollowed(replace(role, accounts={}), stakeholder.name if stakeholder else "", command.role)
-        )
+        call.emit(RoleFollowed(role, stakeholder.name if stakeholder else "", command.role))
     part = None if wish.role is Role.MEMBER else views.in_words(wish.role, votes=wish.votes)
     reply = views.added(
         [*added.values()],

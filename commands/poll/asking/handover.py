@@ -44,7 +44,7 @@ def _taker(call: Call[Session], command: Handover) -> MemberSeat:
         raise not_found(Text("{name} is not a member of {group}.", name=who.name, group=call.group.name))
     if seat.number == call.seat.number:
         raise malformed("who", Text("That is you. Name another facilitator."))
-    if seat.pending or seat.role.rank < Role.FACILITATOR.rank:
+    if not seat.is_present or seat.role.rank < Role.FACILITATOR.rank:
         raise malformed("who", Text("{name} is not a facilitator here.", name=seat.name))
     if why_not_neutral(call.tx, command.poll, seat.number) is not None:
         text = Text("{name} is not neutral in this poll. Name another facilitator.", name=seat.name)

@@ -1,4 +1,7 @@
-"""One fact, one source."""
+"""One fact, one source. Each subject has a function of its own."""
+
+import json
+from collections import Counter
 
 import sqlalchemy as sa
 from alembic import op
@@ -11,6 +14,7 @@ down_revision = "0028"
 
 def upgrade() -> None:
     confirmed_signatures()
+    ask_platforms_about_people()
     whose_email_it_is()
 
 
@@ -21,6 +25,52 @@ def confirmed_signatures() -> None:
     with op.batch_alter_table("signature") as table:
         table.alter_column("confirmed_by", server_default=None)
         table.alter_column("domain", server_default=None)
+
+
+def ask_platforms_about_people() -> None:
+    """What platforms say of people and accounts is kept. Looks belong to channels. Who is gone is not `pending`."""
+    for column in ("heard_locale", "heard_zone"):
+        op.add_column("person", sa.Column(column, sa.String(), server_default="", nullable=False))
+    op.add_column("account", sa.Column("roles", sa.Text(), server_default="[]", nullable=False))
+    for column in ("lost_role", "by_mail"):
+        op.add_column("seat", sa.Column(column, sa.Boolean(), server_default=sa.false(), nullable=False))
+    for column in ("look_at", "looked_at"):
+        op.add_column("home", sa.Column(column, UtcDateTime(), nullable=True))
+    op.execute("UPDATE home SET look_at = since")
+    op.create_index("ix_home_look_at", "home", ["look_at"])
+    op.execute("UPDATE seat SET pending = false WHERE gone_at IS NOT NULL")
+    op.execute("UPDATE mark SET people = 0 WHERE gone OR space LIKE 'slack:%'")
+
+    run = op.get_bind().execute
+    held = (
+        "SELECT account.id, gone_from, seat.id, held_by, other_roles FROM account JOIN seat USING (person_id)"
+    )
+    roles: dict[int, set[str]] = {}
+    for account, written, seat, held_by, others in run(
+        sa.text(f"{held} WHERE held_by != '' AND until IS NULL")
+    ).all():
+        left, has = json.loads(written), roles.setdefault(account, set())
+        has |= {role for role in (held_by, *json.loads(others)) if f"@{role}" not in left}
+        places = [place for place in left if not place.startswith("@")]
+        new = {"id": account, "roles": json.dumps(sorted(has)), "places": json.dumps(places)}
+        run(sa.text("UPDATE account SET roles = :roles, gone_from = :places WHERE id = :id"), new)
+        if f"@{held_by}" in left:
+            run(sa.text("UPDATE seat SET lost_role = true WHERE id = :id"), {"id": seat})
+    for poll, roll in run(sa.text("SELECT id, roll FROM poll WHERE marks != '' AND state = 'open'")).all():
+        on_roll = "SELECT stakeholder FROM roll WHERE poll_id = :id AND roll.off != 'gone'"
+        met = Counter(run(sa.text(on_roll), {"id": poll}).scalars())
+        free = {name: seats - met[name] for name, seats, *_ in json.loads(roll) if seats > met[name]}
+        run(sa.text("UPDATE poll SET marks = :free WHERE id = :id"), {"id": poll, "free": json.dumps(free)})
+    op.execute("UPDATE poll SET marks = '' WHERE state != 'open'")
+
+    op.drop_index("ix_group_look_at", "group")
+    for table, column in (
+        ("group", "look_at"),
+        ("group", "kept_in"),
+        ("seat", "seen_at"),
+        ("seat", "other_roles"),
+    ):
+        op.drop_column(table, column)
 
 
 def whose_email_it_is() -> None:
