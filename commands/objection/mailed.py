@@ -46,7 +46,7 @@ def add(call: Call[Session], event: CommentMailed) -> None:
         objections.add(
             tx, key=call.key(), group_id=poll.group_id, poll_id=poll.id, number=number, kind=Kind.COMMENT,
             state=State.OPEN, raised_by=participant, raised_at=call.at, text_seq=seq, stakeholder="",
-            heard_at=event.post, unconfirmed=True,
+            heard_at=event.post, unconfirmed=True, was_asked_for=poll.asks_everybody,
         )  # fmt: skip
     outbox.refresh_cards(tx, "poll card", poll.key)
     news.note_participants(tx, poll.group_id, {poll.opener}, call.at, due=poll.closes_at)
