@@ -13,7 +13,7 @@ from typing import Final, Generic
 from adapters.web.links import LIFE, Pass, Use
 from bot.blocks import Block, Button, Buttons, Divider, Paragraph
 from bot.boundary import Request
-from bot.commands import Record
+from bot.commands import Record, Right
 from bot.engine import ENGINE_PATHS
 from bot.offers import NO, PICK
 from bot.parse import drafts
@@ -109,7 +109,9 @@ class LinkScope(Generic[T]):
 
     def _is_about(self, page: Pass, path: str, given: Mapping[str, str]) -> bool:
         spec = self._engine.specs.get(path)
-        return spec is not None and _about(spec, given) <= set(page.about.split())
+        if spec is None or spec.command.right in (Right.FACILITATOR, Right.COORDINATOR):
+            return False  # What takes a role acts on other people.
+        return _about(spec, given) <= set(page.about.split())
 
 
 def _space(page: Pass) -> str:

@@ -14,6 +14,7 @@ import pytest
 from bot.addresses import ChannelRef
 from bot.blocks import Paragraph
 from bot.boundary import Reader, View
+from bot.parse.token import pack
 from bot.ports import ADDRESSES
 from bot.text import Text
 from tests.adapters.web.mailing_list import LIST, MailingList
@@ -117,11 +118,11 @@ async def test_her_own_email_in_the_archive_opens_nothing(office: PostOffice) ->
 # Links
 
 
-def pressing(page: Page, button: str) -> dict[str, str]:
+def pressing(page: Page, path: str) -> dict[str, str]:
     """What somebody sends who makes up a button for this page."""
     once = re.search(r'name="once" value="([^"]+)"', page.text)
     assert once
-    return {"once": once[1], "press": button}
+    return {"once": once[1], "press": pack(path, (("group", "1"), ("sure", "yes")))}
 
 
 async def test_a_link_that_was_used_opens_only_what_it_is_about(site: Site) -> None:
@@ -135,17 +136,16 @@ async def test_a_link_that_was_used_opens_only_what_it_is_about(site: Site) -> N
     site.letters.take()
 
     for page in (early, await other.reads(link), await other.reads(f"{link}/no")):
-        for button in ("1~me~", "1~privacy.erase~sure=yes", "1~member.link~", "1~poll.list~group=1"):
+        for button in ("me", "privacy erase", "member link", "poll list"):
             assert USED in (await other.sends("/do", pressing(page, button))).said, button
-        form = {"once": pressing(page, "")["once"], "path": "poll vote", "f-poll": "P-2", "f-choice": "yes"}
+        form = {"once": pressing(page, "me")["once"], "path": "poll vote", "f-poll": "P-2", "f-choice": "yes"}
         assert USED in (await other.sends("/do", form)).said
         assert (await other.sends("/in", {"once": form["once"], "do": "keep"})).status == 403
-    window = await other.presses("Object", await other.reads(link))
-    assert USED in (await other.presses("Post objection", window, **{"f-text": "No.", "f-poll": "P-2"})).said
-    assert (
-        "Objection posted" in (await other.presses("Post objection", window, **{"f-text": "Too early."})).said
-    )
-    assert "You changed your vote" in (await other.presses("No", await other.reads(link))).said
+    changed = await other.presses("No", await other.reads(link))
+    assert "now vote no" in changed.said
+    window = await other.presses("Add reason", changed)
+    assert USED in (await other.presses("Save", window, **{"f-reason": "No.", "f-poll": "P-2"})).said
+    assert "Too early." in (await other.presses("Save", window, **{"f-reason": "Too early."})).said
     assert [each["To"] for each in site.letters.take()] == [KAJA, KAJA], "she is told each time"
     assert (await other.reads("/inbox")).status == 403
     assert not other.http.cookie_jar
@@ -160,7 +160,7 @@ async def test_the_links_of_a_daily_email(site: Site) -> None:
         assert (await ana.says(f'/poll open "{question}" closes:"in 5 days"')).ok
     daily = (await letters(site, days=1))[KAJA]
     stop = await other.reads(text_of(daily).split()[-1])
-    assert USED in (await other.sends("/do", pressing(stop, "1~me~"))).said
+    assert USED in (await other.sends("/do", pressing(stop, "me"))).said
     await kaja.presses("Yes", await kaja.reads(link_in(daily)))
     assert (await ana.says('/poll open "Dismiss the chair?" closes:"in 5 days"')).ok
     page = await other.reads(link_in(daily))

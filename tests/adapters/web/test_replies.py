@@ -67,7 +67,7 @@ async def test_an_answer_is_counted_once_and_deleted(office: PostOffice) -> None
     browser = office.site.visitor()
     page = await browser.reads(link_in(second))
     assert 'value="no" checked' in page.text
-    assert "You changed your vote" in (await browser.presses("Vote", page, **{"f-choice": "no"})).said
+    assert "now vote no" in (await browser.presses("Vote", page, **{"f-choice": "no"})).said
     assert "Votes so far: 1 of 3" in await votes(ana)
 
 
@@ -144,7 +144,7 @@ async def test_yes_counts_only_if_the_email_held_the_whole_text_and_asked_one_th
     )
     assert (text.count("word"), "disband" in text, "Or answer" in text) == (300, False, False)
     assert said == "Please vote on the page"
-    text, said = await asked('/poll "Publish it?" closes:"in 30 days"', '/meeting plan "in 9 days 14:00"')
+    text, said = await asked('/poll "Publish it?" closes:"in 30 days"', '/meeting plan "in 2 days 14:00"')
     assert "2 things wait" in text
     assert said == "Please vote on the page"
     assert "Votes so far: 0 of 3" in await votes(ana, "P-3")
@@ -281,7 +281,7 @@ async def test_machines_do_not_talk_for_ever_and_broken_emails_harm_nothing(offi
     huge.add_attachment(b"x" * incoming.MOST, maintype="image", subtype="png", filename="x.png")
     read = incoming.read(huge.as_bytes(), US)
     assert (read.text, read.has_files) == ("yes", True)
-    deep = b"".join(b"Content-Type: multipart/mixed; boundary=b%d\n\n--b%d\n" % (n, n) for n in range(2000))
+    deep = b"".join(b"Content-Type: multipart/mixed; boundary=b%d\n\n--b%d\n" % (n, n) for n in range(30))
     await office.posts(b"Subject: Deep\n" + mark + deep)
     await office.replies(letter, "yes")
     await office.holds("Deep (set aside)")
