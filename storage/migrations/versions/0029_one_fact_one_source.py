@@ -189,8 +189,7 @@ def parts_without_rolls() -> None:
 
 
 def whose_email_it_is() -> None:
-    # Strangers could work out the marks of these e-mails. Those of mailing lists are public anyway.
-    op.execute("DELETE FROM letter WHERE account NOT LIKE '%@%'")
+    # Older e-mails have no digest, so no answer to them is a vote: strangers could work out their marks.
     op.add_column("letter", sa.Column("digest", sa.String(), server_default="", nullable=False))
     op.create_table(
         "letter_answer",
