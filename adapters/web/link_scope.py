@@ -8,7 +8,7 @@ from dataclasses import replace
 from datetime import datetime, timedelta
 from hashlib import sha256
 from itertools import pairwise, takewhile
-from typing import Final, Generic
+from typing import Generic
 
 from adapters.web.links import LIFE, Pass, Use
 from bot.blocks import Block, Button, Buttons, Divider, Paragraph
@@ -23,9 +23,6 @@ from bot.platforms import Services
 from bot.ports import ENDING, T
 from bot.ready import picked
 from bot.refusals import Refusal
-
-_PAGES_LIVE: Final = timedelta(days=2)
-"""After their link, and to the end of that day."""
 
 
 def things_in(buttons: Iterable[Button], specs: Mapping[str, Spec]) -> str:
@@ -59,7 +56,7 @@ class LinkScope(Generic[T]):
         spec, about = self._engine.specs.get(link.path), link.about
         if spec is not None:
             about = " ".join(sorted((_things if link.mail else _about)(spec, link.given)))
-        ends = made + LIFE[Use.LINK] + timedelta(days=link.more) + _PAGES_LIVE
+        ends = made + LIFE[Use.LINK] + timedelta(days=link.more) + LIFE[Use.PAGE]
         return replace(link, by_link=True, opened=mark, about=about, ends=f"{ends:%Y%m%d}")
 
     async def is_limited(self, page: Pass, session: Pass | None) -> bool:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from bot.boundary import Reader
+from bot.text.vocabulary import known, reading_in
 from bot.text.writer import PlainMarkup, write
 from commands.poll.rules.methods import AGREE, ASIDE, NO, YES, Method
 from commands.poll.rules.terms import Rules
@@ -26,7 +27,8 @@ SIGNED = "Kind regards\nKaja Petersen\nProgramme Officer, Pano Institute for Int
     ],
 )  # fmt: skip
 def test_what_is_certain_is_a_vote(text: str, choice: str, reason: str) -> None:
-    assert read_written(Rules(Method.VOTE), (), text) == (choice, reason)
+    with reading_in(*known()):
+        assert read_written(Rules(Method.VOTE), (), text) == (choice, reason)
 
 
 @pytest.mark.parametrize(
