@@ -61,15 +61,22 @@ class LadderStep:
 @frozen
 class Turnout:
     """How many must vote for a decision: this `share` of the group, or `few` people once the poll has been open for
-    `after`."""
+    `after`. Without `few` that is the usual number for the group's size. Without `after`, fewer never do."""
 
     share: Fraction
-    few: int
-    after: timedelta
+    after: timedelta | None = None
+    few: int = 0
 
     def __str__(self) -> str:
         """What `read_turnout` reads: "1/2, or 3 after 3 days"."""
-        return f"{self.share}, or {self.few} after {written(self.after)}"
+        if self.after is None:
+            return str(self.share)
+        return f"{self.share}, or {self.few or _USUAL} after {written(self.after)}"
+
+
+_USUAL: Final = "the usual number"
+FEWEST: Final = 3
+"""No rules let fewer people than these decide for a group."""
 
 
 def lasting(length: timedelta) -> Words:
@@ -192,15 +199,17 @@ def _ladder(value: Any) -> tuple[LadderStep, ...]:
     return tuple(map(read_step, _words(value)))
 
 
-_TURNOUT: Final = r"(.+?), or ([1-9][0-9]{0,2}) after (.+)"
+_TURNOUT: Final = rf"(.+?)(?:, or ([1-9][0-9]{{0,4}}|{_USUAL}) after (.+))?"
 
 
 def read_turnout(typed: Any) -> Turnout:
-    """ "1/2, or 3 after 3 days". Raises ValueError."""
+    """ "1/2", "1/2, or 3 after 3 days", "1/2, or the usual number after 3 days". Raises ValueError."""
     match = re.fullmatch(_TURNOUT, _text(typed))
     if match is None:
         raise ValueError("is a share, and how many are enough later, such as: 1/2, or 3 after 3 days")
-    return Turnout(_share(match[1]), int(match[2]), _duration(match[3]))
+    if match[2] is None:
+        return Turnout(_share(match[1]))
+    return Turnout(_share(match[1]), _duration(match[3]), 0 if match[2] == _USUAL else int(match[2]))
 
 
 BY_TYPE: Final[Mapping[Any, Callable[[Any], Any]]] = {

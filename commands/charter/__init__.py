@@ -11,7 +11,16 @@ from storage.session import Session
 feature = Feature[Session](
     name="charter",
     about=Text("rules: how the group decides"),
-    commands=(Handler(commands.Current, handlers.current), Handler(commands.Propose, adoption.propose)),
+    commands=(
+        Handler(commands.Current, handlers.current),
+        Handler(commands.Propose, adoption.propose),
+        Handler(
+            commands.SetTurnout,
+            adoption.set_turnout,
+            window=adoption.turnout_window,
+            possible=adoption.must_have_turnout,
+        ),
+    ),
     records=(
         Lookup(
             "preset",

@@ -4,29 +4,32 @@ from __future__ import annotations
 
 import json
 from collections.abc import Mapping
+from dataclasses import replace
+from typing import Any
 
+from bot import turnout
 from bot.blocks import button
-from bot.boundary import Door, Reply
+from bot.boundary import Door, Form, Reply
 from bot.charters import Charter, read_charter
 from bot.feature import Call, Ending, PollEnded
 from bot.offers import too_late, undo
 from bot.people import Stage
 from bot.record.chain import Canonical
-from bot.refusals import Refusal
+from bot.refusals import Refusal, WindowNeeded
 from bot.text import Code, Text, verbatim
 from bot.text.phrases import rules_name
 from bot.text.writer import PlainMarkup, write
 from commands.charter import views
-from commands.charter.commands import Propose
-from commands.charter.handlers import ADOPTED, PURPOSE
-from commands.charter.rules import overridden
+from commands.charter.commands import Propose, SetTurnout
+from commands.charter.handlers import ADOPTED, PURPOSE, how_many_vote, needed_now
+from commands.charter.library import presets
+from commands.charter.rules import Override, overridden, read_overrides
 from commands.poll import api
 from storage import outbox, record
 from storage.groups import groups
 from storage.polls import charters, polls, rolls
 from storage.session import Session
 
-"""The message that tells a channel by which rules its group decides. Its subject is the key of the group."""
 KIND = "charter"
 """The kind of poll about a charter, where the charter in force has one."""
 
@@ -44,8 +47,8 @@ def propose(call: Call[Session], command: Propose) -> Reply:
     if call.is_undo and (group.stage is not Stage.FORMING or polls.listed(tx, group.id, "open", None, 1)):
         others = button(Text("Other rules"), "group charter", group.id, preset=stored.preset)
         raise too_late(Text("A poll was opened under these rules."), others)
-    if group.stage is not Stage.FORMING and call.request.door is Door.PRESS and not command.sure:
-        return views.asks(group, wanted)
+    if group.stage is not Stage.FORMING and call.request.door in (Door.PRESS, Door.FORM) and not command.sure:
+        return views.asks(group, wanted, overrides)
     key = call.key()
     facts: dict[str, Canonical] = {"preset": wanted.preset, "rules": wanted.to_json()}
     if overrides:
@@ -55,7 +58,7 @@ def propose(call: Call[Session], command: Propose) -> Reply:
         _adopt(call, group.id, key, call.seat.number, facts)
         back = (*group.mark, ("preset", stored.preset), ("overrides", stored.overrides))
         undoing = undo(Propose.path, *(value for value in back if value[1]))
-        return views.adopted(wanted, *undoing)
+        return views.adopted(wanted, how_many_vote(call, wanted), *undoing)
     if (number := charters.being_decided(tx, group.id, PURPOSE)) is not None:
         raise Refusal(
             Text("{poll} decides about other rules. Wait until it is over.", poll=Code(f"P-{number}"))
@@ -70,6 +73,37 @@ def propose(call: Call[Session], command: Propose) -> Reply:
         facts={"poll": short, **facts},
     )  # fmt: skip
     return views.proposed(short, wanted)
+
+
+def set_turnout(call: Call[Session], command: SetTurnout) -> Reply:
+    """Proposes the rules in force with another number of votes. Raises WindowNeeded where that is still to be typed."""
+    must_have_turnout(call)
+    if command.turnout == turnout.ANOTHER:
+        raise WindowNeeded(SetTurnout.path, {"turnout": "another"})
+    stored = charters.in_force(call.tx, call.group.id)
+    before = read_overrides(stored.overrides) if stored.overrides else ()
+    overrides = tuple(each for each in before if each.key != "turnout")
+    if command.turnout != turnout.USUAL:
+        overrides += (Override("turnout", str(command.turnout)),)
+    return propose(call, Propose(preset=presets()[stored.preset], overrides=overrides))
+
+
+def must_have_turnout(call: Call[Session]) -> None:
+    """Raises Refusal under published rules that say themselves when enough people have voted."""
+    charter = read_charter(charters.in_force(call.tx, call.group.id).rules)
+    if charter.terms.turnout is None:
+        text = Text("Your rules say themselves how many must vote: {rules}.", rules=rules_name(charter))
+        raise Refusal(
+            text, buttons=(button(Text("Read all rules"), "group charter", call.group.id, all="yes"),)
+        )
+
+
+def turnout_window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
+    if turnout.asks_for_number(typed := call.request.given.get("turnout", "")):
+        return replace(form, fields=(turnout.number_field(typed),))
+    terms = read_charter(charters.in_force(call.tx, call.group.id).rules).terms
+    usual = needed_now(call, turnout.USUAL, terms.methods[0]).later
+    return replace(form, fields=(turnout.menu(terms.turnout, usual),))
 
 
 def poll_ended(call: Call[Session], event: PollEnded) -> None:

@@ -2,6 +2,8 @@
 
 from typing import Annotated
 
+from bot import turnout as turnout_field
+from bot.charter_values import Turnout
 from bot.charters import Charter
 from bot.commands import Command, Flag, Menu, Parsed, Record, Right, Whole
 from bot.text import Code, Text, alternatives
@@ -33,6 +35,17 @@ class Current(Command):
     preset: Annotated[Charter | None, _preset] = None
     version: Annotated[int, Whole(about=Text("an earlier version"), most=100_000)] = 0
     all_: Annotated[bool, Flag(about=Text("yes: all rules, with their sources"), hidden=True)] = False
+
+
+class SetTurnout(Command):
+    path = "group charter turnout"
+    about = Text("Say how many must vote for a decision")
+    title, submit = turnout_field.QUESTION, Text("Save")
+    right = Right.COORDINATOR
+    long = True
+    example = "/group charter turnout 15"
+
+    turnout: Annotated[Turnout, turnout_field.PARAMETER]
 
 
 class Propose(Command):

@@ -69,8 +69,9 @@ def unfit(method: str, missing: Sequence[str]) -> Words:
 
 
 def rules(
-    group: Group, charter: Charter, version: int, since: datetime, other: str, *, forming: bool
-) -> Reply:
+    group: Group, charter: Charter, turnout: Words | None, version: int, since: datetime, other: str,
+    *, forming: bool, coordinates: bool,
+) -> Reply:  # fmt: skip
     """The rules in force, in short. `other` are rules with which one can begin to look round."""
     who = (
         Text("A coordinator can change these rules until the first poll has closed.")
@@ -79,6 +80,7 @@ def rules(
     )
     whole = button(Text("Read all rules"), "group charter", group.id, all="yes")
     others = button(Text("Other rules"), "group charter", group.id, preset=other)
+    how_many = button(Text("Change number"), "group charter turnout", group.id)
     small = Text(
         "{rules}. Version {version}, since {day}.", rules=rules_name(charter), version=version, day=Day(since)
     )
@@ -86,9 +88,9 @@ def rules(
         (
             Heading(Text("How we decide")),
             Paragraph(how(charter)),
-            Paragraph(Text("{quorum} {names}", quorum=_quorum(charter), names=_visible(charter))),
+            Paragraph(Text("{quorum} {names}", quorum=_quorum(charter, turnout), names=_visible(charter))),
             Paragraph(who),
-            Buttons((whole, others)),
+            Buttons((whole, *((how_many,) if turnout and coordinates else ()), others)),
             Small(small),
         )
     )
@@ -101,7 +103,8 @@ def _usual(charter: Charter) -> Words:
 
 def how(charter: Charter) -> Words:
     """What passes, in a sentence or two. Rules that the group changed are put into words from what they are now."""
-    match "" if OVERRIDE in charter.sources.values() else charter.preset:
+    is_changed = any(source == OVERRIDE for name, source in charter.sources.items() if name != "turnout")
+    match "" if is_changed else charter.preset:
         case "majority":
             return Text("More yes than no decides. Abstaining does not count.")
         case "consent":
@@ -112,12 +115,12 @@ def how(charter: Charter) -> Words:
             return _usual(charter)
 
 
-def _quorum(charter: Charter) -> Words:
+def _quorum(charter: Charter, turnout: Words | None) -> Words:
     terms = charter.terms
     if terms.quorum:
         return Text("{share} of the members must vote.", share=terms.quorum)
-    if terms.turnout:
-        return api.turnout_words(terms.turnout, terms.methods[0])
+    if turnout:
+        return turnout
     if terms.groups:
         return Plural(
             "At least {n} stakeholder group must vote, or all if there are fewer.",
@@ -197,9 +200,11 @@ def preset(
     )
 
 
-def adopted(rules: Charter, *undo: Button) -> Reply:
+def adopted(rules: Charter, turnout: Words | None, *undo: Button) -> Reply:
     """To the coordinator who chose them."""
     changed = labelled(Text("Changed:"), Text("your group uses {rules} now.", rules=rules_name(rules)))
+    if turnout and rules.sources.get("turnout") == OVERRIDE:
+        changed = Text("{said} {sentence}", said=changed, sentence=turnout)
     return Reply((Paragraph(changed), Buttons(undo)))
 
 
@@ -211,11 +216,11 @@ def announced(group: Group, rules: Charter, poll: str) -> tuple[Block, ...]:
     return Paragraph(changed), Buttons((button(Text("How we decide"), "group charter", group.id),))
 
 
-def asks(group: Group, rules: Charter) -> Reply:
+def asks(group: Group, rules: Charter, overrides: str) -> Reply:
     """Before the members are asked."""
     question = Text("Members vote on this for 7 days. Half of them must take part.")
-    path = "group charter propose"
-    ask = button(Text("Ask the group"), path, group.id, preset=rules.preset, sure="yes")
+    path, changed = "group charter propose", {"overrides": overrides} if overrides else {}
+    ask = button(Text("Ask the group"), path, group.id, preset=rules.preset, **changed, sure="yes")
     return Reply.of(question, ask, Button(Text("Keep our rules"), NO))
 
 

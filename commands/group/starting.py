@@ -7,6 +7,7 @@ from dataclasses import replace
 from itertools import chain, count
 from typing import Any
 
+from bot import turnout
 from bot.addresses import ChannelRef
 from bot.blocks import Button, Buttons, Paragraph, Style, button
 from bot.boundary import Field, Form, Input, Reply
@@ -118,9 +119,11 @@ def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
         if own_zone(call.person, call.request.known)
         else (replace(fields["zone"], required=True, hint=None),)
     )
+    typed = call.request.given.get("turnout", "")
     asked = (
         name,
         replace(rules, value=rules.value or Rules.MAJORITY.value),
+        turnout.number_field(typed) if turnout.asks_for_number(typed) else turnout.menu(known.get("turnout")),
         ask,
         *stakeholders,
         people,

@@ -21,15 +21,15 @@ from commands.poll.rules.turnout import NONE_APART, Apart, after_workdays, neede
 from commands.poll.rules.verdict import Case
 from tests.rules.polls import counts, roll
 
-OURS = read_turnout("1/2, or 3 after 3 days")
+OURS = read_turnout("1/2, or the usual number after 3 days")
 THREE_DAYS = timedelta(days=3)
 
 
 @pytest.mark.parametrize(
     ("people", "at_once", "later"),
     [
-        (1, 1, 1), (2, 1, 1), (3, 2, 2), (4, 2, 2), (5, 3, 3), (6, 3, 3), (8, 4, 3), (12, 6, 3), (40, 20, 3),
-        (60, 30, 3), (61, 31, 4), (100, 50, 5), (1_200, 600, 50), (100_000, 50_000, 50),
+        (1, 1, 1), (2, 1, 1), (3, 2, 2), (4, 2, 2), (5, 3, 3), (6, 3, 3), (8, 4, 3), (12, 6, 3), (13, 7, 4),
+        (36, 18, 9), (37, 19, 9), (55, 28, 11), (100, 50, 15), (5_000, 2_500, 106),
     ],
 )  # fmt: skip
 def test_how_many_must_vote(people: int, at_once: int, later: int) -> None:
@@ -37,8 +37,25 @@ def test_how_many_must_vote(people: int, at_once: int, later: int) -> None:
     assert (found.at_once, found.later) == (at_once, later)
 
 
-def test_by_consent_one_person_is_enough_later() -> None:
-    assert needed(OURS, 40, 0, Method.CALL).later == needed(OURS, 40, 0, Method.CONSENT).later == 1
+def test_by_consent_one_person_is_enough_later_in_a_small_group() -> None:
+    assert needed(OURS, 12, 0, Method.CALL).later == needed(OURS, 12, 0, Method.CONSENT).later == 1
+    assert needed(OURS, 55, 0, Method.CALL).later == needed(OURS, 55, 0, Method.CONSENT).later == 11
+
+
+@pytest.mark.parametrize(
+    ("written", "people", "at_once", "later"),
+    [
+        ("1/2", 55, 28, 28),
+        ("1/2, or 3 after 3 days", 5_000, 2_500, 3),
+        ("1/2, or 40 after 3 days", 55, 40, 40),
+        ("1/2, or 40 after 3 days", 10, 10, 10),
+    ],
+)
+def test_a_number_that_the_group_chose_holds(written: str, people: int, at_once: int, later: int) -> None:
+    assert str(read_turnout(written)) == written
+    for method in (Method.VOTE, Method.CONSENT):
+        found = needed(read_turnout(written), people, 0, method)
+        assert (found.at_once, found.later) == (at_once, later)
 
 
 def test_only_a_short_poll_waits_for_people_who_have_not_come_yet() -> None:

@@ -1,4 +1,4 @@
-"""How many must vote for a decision: half of the group at once, or a few people once there was time.
+"""How many must vote for a decision: half of the group at once, or the usual number once there was time.
 
 What fewer say is advice. Nobody decides alone, and new members cannot decide over the heads of the others.
 """
@@ -7,20 +7,17 @@ from __future__ import annotations
 
 from datetime import datetime, time, timedelta
 from fractions import Fraction
+from math import isqrt
 from typing import Final
 
-from bot.charter_values import Turnout
+from bot.charter_values import FEWEST, Turnout
 from bot.frozen import frozen
 from bot.moments.zones import rules_of, weekend
 from commands.poll.rules.methods import OBJECT, Method
 from commands.poll.rules.terms import votes_needed
 
-_SHARE: Final = Fraction(1, 20)
-"""Of a large group, one in twenty must vote at least..."""
-_MOST: Final = 50
-"""...but never more people than this, once there was time."""
-
-
+_SMALL: Final = 4 * FEWEST
+"""Up to this size a quarter of a group is no more than the fewest."""
 _SHORT: Final = timedelta(days=3)
 
 
@@ -51,14 +48,26 @@ class Apart:
 NONE_APART: Final = Apart()
 
 
+def usual_number(people: int) -> int:
+    """A quarter of the people, and at least three. From 37 people on, Debian's quorum is less: 1.5 times the square
+    root (3Q in its constitution), here to the nearest person."""
+    debian = (isqrt(9 * people) + 1) // 2
+    return max(FEWEST, min(votes_needed(Fraction(1, 4), people), debian))
+
+
 def needed(turnout: Turnout, here: int, expected: int, method: Method) -> Needed:
     """For a group in which so many can vote and are not away: some are `here`, others are only `expected`, and a long
-    poll does not wait for them. By consent one person is enough in the end: an objection stops it anyway."""
-    few = max(turnout.few, min(votes_needed(_SHARE, here), _MOST))
-    if OBJECT in method.traits.answers:
-        few = 1
+    poll does not wait for them. A number that the group chose holds also where it is more than the share."""
     at_once, later = votes_needed(turnout.share, here + expected), votes_needed(turnout.share, here)
-    return Needed(max(1, at_once), max(1, min(few, later)))
+    if turnout.after is None:
+        later = at_once
+    elif turnout.few:
+        later = min(turnout.few, here + expected)
+    elif OBJECT in method.traits.answers and here <= _SMALL:
+        later = 1  # In a small group everybody sees the call, and one objection stops it.
+    else:
+        later = min(usual_number(here), later)
+    return Needed(max(1, at_once, later), max(1, later))
 
 
 def votes_that_decide(turnout: int, seats: int, apart: Apart) -> int:

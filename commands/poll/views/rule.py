@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from fractions import Fraction
 
-from bot.charter_values import Turnout, lasting
+from bot.charter_values import FEWEST, Turnout, lasting
 from bot.text import Plural, Text, Usual, Words, listing
 from commands.poll.counting.debian import quorum_of
 from commands.poll.rules.houses import HouseWay
@@ -13,6 +13,7 @@ from commands.poll.rules.methods import OBJECT, Method
 from commands.poll.rules.secrecy import how_many_joined
 from commands.poll.rules.terms import Counting, RollSize, Rules, roll_total, votes_needed
 from commands.poll.rules.thresholds import MAJORITY, Base, Threshold
+from commands.poll.rules.turnout import Needed
 
 _COUNTING = {
     Counting.IRV: Text("Instant run-off: the last answer drops out, until one has more than half."),
@@ -97,21 +98,23 @@ def participation(rules: Rules, roll: Sequence[RollSize]) -> list[Words]:
     return sentences
 
 
-def turnout_words(turnout: Turnout, method: str) -> Words:
-    """How many must vote for a decision, before there is a poll."""
+def turnout_words(turnout: Turnout, method: str, number: Needed) -> Words:
+    """How many must vote for a decision, before there is a poll. `number`: for the group as it is now."""
+    if turnout.few and number.later == number.at_once:
+        return Plural("{n} member must vote.", "{n} members must vote.", n=turnout.few)
     half = turnout.share == Fraction(1, 2)
     share = (
         Text("Half of the members must vote.")
         if half
         else Text("{share} of the members must vote.", share=turnout.share)
     )
-    time = lasting(turnout.after)
-    if OBJECT in Method(method).traits.stops:
+    if turnout.after is None:
+        return share
+    time, enough = lasting(turnout.after), turnout.few or max(FEWEST, number.later)
+    if number.later == 1 and not turnout.few and OBJECT in Method(method).traits.stops:
         few: Words = Text("After {time}, one besides the person who asked is enough.", time=time)
     else:
-        few = Plural(
-            "After {time}, {n} is enough.", "After {time}, {n} are enough.", n=turnout.few, time=time
-        )
+        few = Plural("After {time}, {n} is enough.", "After {time}, {n} are enough.", n=enough, time=time)
     return Text("{said} {sentence}", said=share, sentence=few)
 
 

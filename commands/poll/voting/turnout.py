@@ -4,22 +4,19 @@ from __future__ import annotations
 
 from dataclasses import replace
 from datetime import datetime, timedelta
-from fractions import Fraction
-from typing import Final
 
 from bot.charter_values import Turnout
 from bot.people import NEW_FOR
+from bot.turnout import HALF
 from commands.poll.asking.charter_limits import terms_of
+from commands.poll.rules.methods import Method
 from commands.poll.rules.terms import Rules, read_rules
-from commands.poll.rules.turnout import Apart, after_workdays, needed
+from commands.poll.rules.turnout import Apart, Needed, after_workdays, needed
 from storage.groups import marks, people
 from storage.polls import charters, participation, rolls
 from storage.polls.objections import PollObjections
 from storage.polls.polls import Poll
 from storage.session import Session
-
-ABOUT_RULES: Final = Turnout(Fraction(1, 2), 1, timedelta(days=400))
-"""Half of the group must vote on its rules, however much time there is."""
 
 
 def with_turnout(
@@ -28,17 +25,25 @@ def with_turnout(
     """The rules of a poll with the number of votes that decides it, for the group as it is now. `asked_at`: when its
     question was changed last, if it was."""
     rules, turnout = read_rules(poll.rules), terms_of(tx, poll).turnout
-    if charters.of_poll(tx, poll.id).purpose:  # It is about the rules.
-        turnout = ABOUT_RULES
+    if charters.of_poll(
+        tx, poll.id
+    ).purpose:  # Half of the group must vote on its rules, however much time there is.
+        turnout = HALF
     if turnout is None or not poll.binding:
         return rules
-    here, expected = rolls.electorate(tx, poll.group_id, opens_at, closes_at, opens_at - NEW_FOR)
-    here += sum(marks.unmet(tx, poll.group_id).values())
-    number = needed(turnout, here, expected, rules.method)
+    number = needed_in(tx, poll.group_id, turnout, rules.method, opens_at, closes_at)
     later = number.later if number.later < number.at_once else 0
     return with_time(
         tx, poll, replace(rules, turnout=number.at_once, few=later), asked_at or opens_at, closes_at
     )
+
+
+def needed_in(
+    tx: Session, group_id: int, turnout: Turnout, method: str, opens_at: datetime, closes_at: datetime
+) -> Needed:
+    """How many would have to vote in such a poll of the group."""
+    here, expected = rolls.electorate(tx, group_id, opens_at, closes_at, opens_at - NEW_FOR)
+    return needed(turnout, here + sum(marks.unmet(tx, group_id).values()), expected, Method(method))
 
 
 def asked_at(poll: Poll) -> datetime:
@@ -55,8 +60,8 @@ def with_time(tx: Session, poll: Poll, rules: Rules, asked_at: datetime, closes_
 
 def enough_from(tx: Session, poll: Poll, asked_at: datetime) -> datetime:
     """When a poll has to close at the earliest so that few votes decide it."""
-    turnout = terms_of(tx, poll).turnout or ABOUT_RULES
-    return after_workdays(asked_at, turnout.after, people.group_of(tx, poll.group_id).zone)
+    after = (terms_of(tx, poll).turnout or HALF).after or timedelta(0)
+    return after_workdays(asked_at, after, people.group_of(tx, poll.group_id).zone)
 
 
 def apart(tx: Session, poll: Poll, raised: PollObjections) -> Apart:

@@ -19,6 +19,7 @@ def upgrade() -> None:
     ask_platforms_about_people()
     one_outcome()
     index_what_is_open()
+    usual_number_of_votes()
     parts_without_rolls()
     votes_for_what_was_read()
 
@@ -98,6 +99,8 @@ def index_what_is_open() -> None:
     op.create_index("ix_absence_end", "absence", ["seat_id", "until"])
     op.drop_index("ix_outbox_address", "outbox")
     op.create_index("ix_outbox_address", "outbox", ["address", "state"])
+    op.drop_index("ix_seat_person_id", "seat")
+    op.create_index("ix_seat_person", "seat", ["person_id", "group_id"])
     op.create_index("ix_poll_group_end", "poll", ["group_id", "ended_at"])
     op.create_index("ix_turn_group_state", "turn", ["group_id", "state"])
     op.create_index("ix_decision_review", "decision", ["group_id", "review_at"])
@@ -185,3 +188,9 @@ def parts_without_rolls() -> None:
         WHERE NOT EXISTS (SELECT 1 FROM ballot WHERE poll_id = whole.id AND seat_id = vote.seat_id)
         GROUP BY whole.id, whole.version, vote.seat_id
     """)
+
+
+def usual_number_of_votes() -> None:
+    """Three after three days was what all groups had, and it grew with them. Now it would mean three."""
+    old, new = "1/2, or 3 after 3 days", "1/2, or the usual number after 3 days"
+    op.execute(sa.text("UPDATE charter SET rules = replace(rules, :old, :new)").bindparams(old=old, new=new))

@@ -1,0 +1,71 @@
+"""How many must vote for a decision, as a term of a group's rules, and the one field that asks for it.
+
+`commands/poll/rules/turnout.py` makes a number of it.
+"""
+
+from __future__ import annotations
+
+from datetime import timedelta
+from fractions import Fraction
+from typing import Final
+
+from bot.boundary import Field, Input, Suggestion
+from bot.charter_values import FEWEST, Turnout
+from bot.commands import Parsed
+from bot.text import Text, Words
+from bot.text.vocabulary import means
+
+USUAL: Final = Turnout(Fraction(1, 2), timedelta(days=3))
+HALF: Final = Turnout(Fraction(1, 2))
+ANOTHER: Final = Turnout(Fraction(1, 2), USUAL.after, few=-1)
+"""Somebody chose **Another number**. A second window asks which."""
+MOST: Final = 99_999
+
+QUESTION: Final = Text("How many must vote?")
+_NUMBER: Final = Text("A number from 3 on, such as 15.")
+_CHOICES: Final = {
+    "usual": (Text("The usual number"), USUAL),
+    "half": (Text("Half"), HALF),
+    "three": (Text("Three people"), Turnout(USUAL.share, USUAL.after, FEWEST)),
+    "another": (Text("Another number"), ANOTHER),
+}
+
+
+def _read(typed: str) -> Turnout:
+    for value, (label, turnout) in _CHOICES.items():
+        if typed.casefold() == value or means(typed, label.source):
+            return turnout
+    if not typed.isdecimal() or not FEWEST <= int(typed) <= MOST:
+        raise ValueError(typed)
+    return Turnout(USUAL.share, USUAL.after, int(typed))
+
+
+PARAMETER: Final = Parsed(
+    about=Text("how many must vote: usual, half, or a number"),
+    label=QUESTION,
+    read=_read,
+    hint=Text("Write usual, half, or a number from 3 on."),
+    most=40,
+)
+
+
+def menu(chosen: Turnout | None, usual: int | None = None) -> Field:
+    """The field for a parameter `turnout`. `usual`: the usual number for this group, where its size is known."""
+    labels: dict[str, Words] = {value: label for value, (label, _) in _CHOICES.items()}
+    if usual is not None:
+        labels["usual"] = Text("The usual number: {n}", n=usual)
+    value = next((value for value, (_, each) in _CHOICES.items() if each == (chosen or USUAL)), "another")
+    choices = tuple(Suggestion(*each) for each in labels.items())
+    return Field("turnout", QUESTION, Input.MENU, required=True, value=value, choices=choices)
+
+
+def number_field(typed: str = "") -> Field:
+    """Its second window. `typed`: what somebody wrote there before."""
+    return Field(
+        "turnout", QUESTION, required=True, hint=_NUMBER, value="" if typed == "another" else typed, most=40
+    )
+
+
+def asks_for_number(typed: str) -> bool:
+    """Whether a window needs `number_field` for what was given: the menu cannot show it."""
+    return bool(typed) and (typed == "another" or typed not in _CHOICES)
