@@ -31,13 +31,20 @@ _CHOICES: Final = {
 }
 
 
-def _read(typed: str) -> Turnout:
+def _read(given: str) -> Turnout:
     for value, (label, turnout) in _CHOICES.items():
-        if typed.casefold() == value or means(typed, label.source):
+        if given.casefold() == value or means(given, label.source):
             return turnout
-    if not typed.isdecimal() or not FEWEST <= int(typed) <= MOST:
-        raise ValueError(typed)
-    return Turnout(USUAL.share, USUAL.after, int(typed))
+    if not given.isdecimal() or not FEWEST <= int(given) <= MOST:
+        raise ValueError(given)
+    return Turnout(USUAL.share, USUAL.after, int(given))
+
+
+def typed(turnout: Turnout) -> str:
+    """What one types for it."""
+    return next(
+        (value for value, (_, each) in _CHOICES.items() if each == turnout), str(turnout.few or "usual")
+    )
 
 
 PARAMETER: Final = Parsed(
@@ -54,18 +61,19 @@ def menu(chosen: Turnout | None, usual: int | None = None) -> Field:
     labels: dict[str, Words] = {value: label for value, (label, _) in _CHOICES.items()}
     if usual is not None:
         labels["usual"] = Text("The usual number: {n}", n=usual)
-    value = next((value for value, (_, each) in _CHOICES.items() if each == (chosen or USUAL)), "another")
+    now = typed(chosen or USUAL)
+    value = now if now in _CHOICES else "another"
     choices = tuple(Suggestion(*each) for each in labels.items())
     return Field("turnout", QUESTION, Input.MENU, required=True, value=value, choices=choices)
 
 
-def number_field(typed: str = "") -> Field:
-    """Its second window. `typed`: what somebody wrote there before."""
+def number_field(given: str = "") -> Field:
+    """Its second window. `given`: what somebody wrote there before."""
     return Field(
-        "turnout", QUESTION, required=True, hint=_NUMBER, value="" if typed == "another" else typed, most=40
+        "turnout", QUESTION, required=True, hint=_NUMBER, value="" if given == "another" else given, most=40
     )
 
 
-def asks_for_number(typed: str) -> bool:
+def asks_for_number(given: str) -> bool:
     """Whether a window needs `number_field` for what was given: the menu cannot show it."""
-    return bool(typed) and (typed == "another" or typed not in _CHOICES)
+    return bool(given) and (given == "another" or given not in _CHOICES)

@@ -8,7 +8,7 @@ from dataclasses import replace
 from typing import Any
 
 from bot import turnout
-from bot.blocks import button
+from bot.blocks import Button, button
 from bot.boundary import Door, Form, Reply
 from bot.charters import Charter, read_charter
 from bot.feature import Call, Ending, PollEnded
@@ -30,6 +30,7 @@ from storage.groups import groups
 from storage.polls import charters, polls, rolls
 from storage.session import Session
 
+_ASK = Text("Ask the group")
 KIND = "charter"
 """The kind of poll about a charter, where the charter in force has one."""
 
@@ -37,6 +38,14 @@ KIND = "charter"
 def propose(call: Call[Session], command: Propose) -> Reply:
     """While the group is forming, the charter is adopted at once. Afterwards members decide by a poll under the old
     one."""
+    stored, group = charters.in_force(call.tx, call.group.id), call.group
+    back = (*group.mark, ("preset", stored.preset), ("overrides", stored.overrides))
+    confirm = button(_ASK, Propose.path, group.id, preset=command.preset.preset, sure="yes")
+    return _change(call, command, confirm, undo(Propose.path, *(value for value in back if value[1])))
+
+
+def _change(call: Call[Session], command: Propose, confirm: Button, undoing: tuple[Button, ...]) -> Reply:
+    """`confirm` asks the group, after somebody has read what that means."""
     tx, group = call.tx, call.group
     wanted = _wanted(call, command)
     overrides = " | ".join(map(str, command.overrides))
@@ -48,7 +57,7 @@ def propose(call: Call[Session], command: Propose) -> Reply:
         others = button(Text("Other rules"), "group charter", group.id, preset=stored.preset)
         raise too_late(Text("A poll was opened under these rules."), others)
     if group.stage is not Stage.FORMING and call.request.door in (Door.PRESS, Door.FORM) and not command.sure:
-        return views.asks(group, wanted, overrides)
+        return views.asks(confirm)
     key = call.key()
     facts: dict[str, Canonical] = {"preset": wanted.preset, "rules": wanted.to_json()}
     if overrides:
@@ -56,8 +65,6 @@ def propose(call: Call[Session], command: Propose) -> Reply:
     if group.stage is Stage.FORMING:
         charters.propose(tx, key, group.id, wanted.preset, overrides, rules, call.seat.number, call.at)
         _adopt(call, group.id, key, call.seat.number, facts)
-        back = (*group.mark, ("preset", stored.preset), ("overrides", stored.overrides))
-        undoing = undo(Propose.path, *(value for value in back if value[1]))
         return views.adopted(wanted, how_many_vote(call, wanted), *undoing)
     if (number := charters.being_decided(tx, group.id, PURPOSE)) is not None:
         raise Refusal(
@@ -66,7 +73,10 @@ def propose(call: Call[Session], command: Propose) -> Reply:
     charter = read_charter(stored.rules)
     text = Text("Shall we use these rules: {rules}?", rules=rules_name(wanted))
     question, kind = write(text, group.reader, PlainMarkup()), KIND if KIND in charter.kinds else ""
-    short = api.open_binding_poll(call, question, overrides, kind, purpose=PURPOSE, subject=key)
+    background = overrides
+    if wanted.terms.turnout != charter.terms.turnout and (number_said := how_many_vote(call, wanted)):
+        background = f"{write(number_said, group.reader, PlainMarkup())}\n{overrides}".strip()
+    short = api.open_binding_poll(call, question, background, kind, purpose=PURPOSE, subject=key)
     charters.propose(tx, key, group.id, wanted.preset, overrides, rules, call.seat.number, call.at)
     record.append(
         tx, group.id, "charter.proposed", call.at, by=call.seat.number, subject=short,
@@ -85,7 +95,11 @@ def set_turnout(call: Call[Session], command: SetTurnout) -> Reply:
     overrides = tuple(each for each in before if each.key != "turnout")
     if command.turnout != turnout.USUAL:
         overrides += (Override("turnout", str(command.turnout)),)
-    return propose(call, Propose(preset=presets()[stored.preset], overrides=overrides))
+    was = read_charter(stored.rules).terms.turnout or turnout.USUAL
+    confirm = button(_ASK, SetTurnout.path, call.group.id, turnout=turnout.typed(command.turnout), sure="yes")
+    undoing = undo(SetTurnout.path, *call.group.mark, ("turnout", turnout.typed(was)))
+    wanted = Propose(preset=presets()[stored.preset], overrides=overrides, sure=command.sure)
+    return _change(call, wanted, confirm, undoing)
 
 
 def must_have_turnout(call: Call[Session]) -> None:

@@ -13,6 +13,7 @@ OVERRIDES = 600
 """Characters at most."""
 
 _preset = Record("preset", about=Text("which rules, such as consent"))
+_sure = Flag(about=Text("yes: ask the group without another question"), hidden=True)
 _overrides = Text(
     "Write what is to differ, separated by {bar}: {examples}.",
     bar=Code("|"),
@@ -46,6 +47,7 @@ class SetTurnout(Command):
     example = "/group charter turnout 15"
 
     turnout: Annotated[Turnout, turnout_field.PARAMETER]
+    sure: Annotated[bool, _sure] = False
 
 
 class Propose(Command):
@@ -66,6 +68,4 @@ class Propose(Command):
             most=OVERRIDES,
         ),
     ] = ()
-    sure: Annotated[bool, Flag(about=Text("yes: ask the group without another question"), hidden=True)] = (
-        False
-    )
+    sure: Annotated[bool, _sure] = False

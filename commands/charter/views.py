@@ -216,12 +216,10 @@ def announced(group: Group, rules: Charter, poll: str) -> tuple[Block, ...]:
     return Paragraph(changed), Buttons((button(Text("How we decide"), "group charter", group.id),))
 
 
-def asks(group: Group, rules: Charter, overrides: str) -> Reply:
+def asks(confirm: Button) -> Reply:
     """Before the members are asked."""
     question = Text("Members vote on this for 7 days. Half of them must take part.")
-    path, changed = "group charter propose", {"overrides": overrides} if overrides else {}
-    ask = button(Text("Ask the group"), path, group.id, preset=rules.preset, **changed, sure="yes")
-    return Reply.of(question, ask, Button(Text("Keep our rules"), NO))
+    return Reply.of(question, confirm, Button(Text("Keep our rules"), NO))
 
 
 def proposed(poll: str, rules: Charter) -> Reply:
