@@ -4,29 +4,33 @@ from __future__ import annotations
 
 import json
 from collections.abc import Mapping
+from dataclasses import replace
+from typing import Any
 
-from bot.blocks import button
-from bot.boundary import Door, Reply
+from bot import turnout
+from bot.blocks import Button, button
+from bot.boundary import Door, Form, Reply
 from bot.charters import Charter, read_charter
 from bot.feature import Call, Ending, PollEnded
 from bot.offers import too_late, undo
 from bot.people import Stage
 from bot.record.chain import Canonical
-from bot.refusals import Refusal
+from bot.refusals import Refusal, WindowNeeded
 from bot.text import Code, Text, verbatim
 from bot.text.phrases import rules_name
 from bot.text.writer import PlainMarkup, write
 from commands.charter import views
-from commands.charter.commands import Propose
-from commands.charter.handlers import ADOPTED, PURPOSE
-from commands.charter.rules import overridden
+from commands.charter.commands import Propose, SetTurnout
+from commands.charter.handlers import ADOPTED, PURPOSE, how_many_vote, needed_now
+from commands.charter.library import presets
+from commands.charter.rules import Override, overridden, read_overrides
 from commands.poll import api
 from storage import outbox, record
 from storage.groups import groups
 from storage.polls import charters, polls, rolls
 from storage.session import Session
 
-"""The message that tells a channel by which rules its group decides. Its subject is the key of the group."""
+_ASK = Text("Ask the group")
 KIND = "charter"
 """The kind of poll about a charter, where the charter in force has one."""
 
@@ -34,6 +38,14 @@ KIND = "charter"
 def propose(call: Call[Session], command: Propose) -> Reply:
     """While the group is forming, the charter is adopted at once. Afterwards members decide by a poll under the old
     one."""
+    stored, group = charters.in_force(call.tx, call.group.id), call.group
+    back = (*group.mark, ("preset", stored.preset), ("overrides", stored.overrides))
+    confirm = button(_ASK, Propose.path, group.id, preset=command.preset.preset, sure="yes")
+    return _change(call, command, confirm, undo(Propose.path, *(value for value in back if value[1])))
+
+
+def _change(call: Call[Session], command: Propose, confirm: Button, undoing: tuple[Button, ...]) -> Reply:
+    """`confirm` asks the group, after somebody has read what that means."""
     tx, group = call.tx, call.group
     wanted = _wanted(call, command)
     overrides = " | ".join(map(str, command.overrides))
@@ -44,8 +56,8 @@ def propose(call: Call[Session], command: Propose) -> Reply:
     if call.is_undo and (group.stage is not Stage.FORMING or polls.listed(tx, group.id, "open", None, 1)):
         others = button(Text("Other rules"), "group charter", group.id, preset=stored.preset)
         raise too_late(Text("A poll was opened under these rules."), others)
-    if group.stage is not Stage.FORMING and call.request.door is Door.PRESS and not command.sure:
-        return views.asks(group, wanted)
+    if group.stage is not Stage.FORMING and call.request.door in (Door.PRESS, Door.FORM) and not command.sure:
+        return views.asks(confirm)
     key = call.key()
     facts: dict[str, Canonical] = {"preset": wanted.preset, "rules": wanted.to_json()}
     if overrides:
@@ -53,9 +65,7 @@ def propose(call: Call[Session], command: Propose) -> Reply:
     if group.stage is Stage.FORMING:
         charters.propose(tx, key, group.id, wanted.preset, overrides, rules, call.seat.number, call.at)
         _adopt(call, group.id, key, call.seat.number, facts)
-        back = (*group.mark, ("preset", stored.preset), ("overrides", stored.overrides))
-        undoing = undo(Propose.path, *(value for value in back if value[1]))
-        return views.adopted(wanted, *undoing)
+        return views.adopted(wanted, how_many_vote(call, wanted), *undoing)
     if (number := charters.being_decided(tx, group.id, PURPOSE)) is not None:
         raise Refusal(
             Text("{poll} decides about other rules. Wait until it is over.", poll=Code(f"P-{number}"))
@@ -63,13 +73,51 @@ def propose(call: Call[Session], command: Propose) -> Reply:
     charter = read_charter(stored.rules)
     text = Text("Shall we use these rules: {rules}?", rules=rules_name(wanted))
     question, kind = write(text, group.reader, PlainMarkup()), KIND if KIND in charter.kinds else ""
-    short = api.open_binding_poll(call, question, overrides, kind, purpose=PURPOSE, subject=key)
+    background = overrides
+    if wanted.terms.turnout != charter.terms.turnout and (number_said := how_many_vote(call, wanted)):
+        background = f"{write(number_said, group.reader, PlainMarkup())}\n{overrides}".strip()
+    short = api.open_binding_poll(call, question, background, kind, purpose=PURPOSE, subject=key)
     charters.propose(tx, key, group.id, wanted.preset, overrides, rules, call.seat.number, call.at)
     record.append(
         tx, group.id, "charter.proposed", call.at, by=call.seat.number, subject=short,
         facts={"poll": short, **facts},
     )  # fmt: skip
     return views.proposed(short, wanted)
+
+
+def set_turnout(call: Call[Session], command: SetTurnout) -> Reply:
+    """Proposes the rules in force with another number of votes. Raises WindowNeeded where that is still to be typed."""
+    must_have_turnout(call)
+    if command.turnout == turnout.ANOTHER:
+        raise WindowNeeded(SetTurnout.path, {"turnout": "another"})
+    stored = charters.in_force(call.tx, call.group.id)
+    before = read_overrides(stored.overrides) if stored.overrides else ()
+    overrides = tuple(each for each in before if each.key != "turnout")
+    if command.turnout != turnout.USUAL:
+        overrides += (Override("turnout", str(command.turnout)),)
+    was = read_charter(stored.rules).terms.turnout or turnout.USUAL
+    confirm = button(_ASK, SetTurnout.path, call.group.id, turnout=turnout.typed(command.turnout), sure="yes")
+    undoing = undo(SetTurnout.path, *call.group.mark, ("turnout", turnout.typed(was)))
+    wanted = Propose(preset=presets()[stored.preset], overrides=overrides, sure=command.sure)
+    return _change(call, wanted, confirm, undoing)
+
+
+def must_have_turnout(call: Call[Session]) -> None:
+    """Raises Refusal under published rules that say themselves when enough people have voted."""
+    charter = read_charter(charters.in_force(call.tx, call.group.id).rules)
+    if charter.terms.turnout is None:
+        text = Text("Your rules say themselves how many must vote: {rules}.", rules=rules_name(charter))
+        raise Refusal(
+            text, buttons=(button(Text("Read all rules"), "group charter", call.group.id, all="yes"),)
+        )
+
+
+def turnout_window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
+    if turnout.asks_for_number(typed := call.request.given.get("turnout", "")):
+        return replace(form, fields=(turnout.number_field(typed),))
+    terms = read_charter(charters.in_force(call.tx, call.group.id).rules).terms
+    usual = needed_now(call, turnout.USUAL, terms.methods[0]).later
+    return replace(form, fields=(turnout.menu(terms.turnout, usual),))
 
 
 def poll_ended(call: Call[Session], event: PollEnded) -> None:

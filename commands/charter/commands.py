@@ -2,6 +2,8 @@
 
 from typing import Annotated
 
+from bot import turnout as turnout_field
+from bot.charter_values import Turnout
 from bot.charters import Charter
 from bot.commands import Command, Flag, Menu, Parsed, Record, Right, Whole
 from bot.text import Code, Text, alternatives
@@ -11,6 +13,7 @@ OVERRIDES = 600
 """Characters at most."""
 
 _preset = Record("preset", about=Text("which rules, such as consent"))
+_sure = Flag(about=Text("yes: ask the group without another question"), hidden=True)
 _overrides = Text(
     "Write what is to differ, separated by {bar}: {examples}.",
     bar=Code("|"),
@@ -35,6 +38,18 @@ class Current(Command):
     all_: Annotated[bool, Flag(about=Text("yes: all rules, with their sources"), hidden=True)] = False
 
 
+class SetTurnout(Command):
+    path = "group charter turnout"
+    about = Text("Say how many must vote for a decision")
+    title, submit = turnout_field.QUESTION, Text("Save")
+    right = Right.COORDINATOR
+    long = True
+    example = "/group charter turnout 15"
+
+    turnout: Annotated[Turnout, turnout_field.PARAMETER]
+    sure: Annotated[bool, _sure] = False
+
+
 class Propose(Command):
     path = "group charter propose"
     also = ("group charter proposer",)
@@ -53,6 +68,4 @@ class Propose(Command):
             most=OVERRIDES,
         ),
     ] = ()
-    sure: Annotated[bool, Flag(about=Text("yes: ask the group without another question"), hidden=True)] = (
-        False
-    )
+    sure: Annotated[bool, _sure] = False

@@ -18,7 +18,7 @@ from bot.text import Text, Words
 from commands.objection import comment_views, effects, guards, nameless, offered, views
 from commands.objection import comments as comment_lists
 from commands.objection.commands import LIVE, Kind, Resolution, Show, State
-from commands.poll.api import own_number
+from commands.poll.api import author, own_number
 from storage import record
 from storage.db.normalize import matching
 from storage.groups import seats
@@ -191,7 +191,7 @@ def coming(context: ReportContext[Session]) -> Iterable[Item]:
     unanswered = objections.unanswered(context.tx, context.group.id)
     for _, against in groupby(unanswered, key=lambda each: each.poll_id):
         first, *others = against
-        names = [each.name for each in (first, *others)]
+        names = [author(each) for each in (first, *others)]
         yield Item(first.closes_at, views.unanswered(first.question, names), urgent=True)
 
 

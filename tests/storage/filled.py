@@ -21,7 +21,7 @@ from adapters.console.play import perform
 from adapters.console.script import read_script
 from bot.addresses import AccountRef
 from bot.daily import MAILED
-from bot.ports import SentLetter
+from bot.ports import NewAddresses, SentLetter
 from storage import called, letters, outages
 from storage.database import Database
 from storage.groups import mailing_lists
@@ -61,6 +61,9 @@ async def _add_the_rest(world: World) -> None:
     reader, until = AccountRef(MAILED, "", "1da"), world.now + timedelta(days=30)
     letter = SentLetter("m4rk", reader, (), "", world.now, until)
     await world.app.store.write(lambda tx: letters.keep(tx, letter))
+    answer = letters.LetterAnswer(key="k3y", account=str(reader), replies_to="", reply="", at=world.now)
+    await world.app.store.write(lambda tx: letters.promise_answer(tx, answer))
+    await world.app.store.write(lambda tx: letters.spend_new_addresses(tx, NewAddresses.LINKS, world.now, 1))
 
 
 def write(file: Path) -> None:
