@@ -151,7 +151,7 @@ def explain(trouble: str, channel: ChannelRef, *, is_given_up: bool) -> Text:
             )
         case Hindrance.UNFIT:
             return Text(
-                "{platform} does not take my message in {channel}: “{reason}”. Please tell my operator.",
+                "{platform} does not take my message in {channel}: “{reason}”. Tell the person who runs me.",
                 platform=platform,
                 channel=channel,
                 reason=reason,

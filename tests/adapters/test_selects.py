@@ -17,6 +17,7 @@ from bot.offers import without_refused_buttons
 from bot.parse.token import MOST, TokenTooLong, pack, unpack, unpack_pick
 from bot.text import Code, Text, Words, verbatim
 from bot.text.plain import plain, pressable
+from tests.adapters.discord.fits import components_of
 
 ENGLISH = Reader("en", "UTC")
 TARGET = (("group", "7"), ("poll", "k" * 22))
@@ -37,7 +38,7 @@ def select(*labels: str, most: int = 1, values: tuple[str, ...] = ()) -> Select:
 
 
 def components(*blocks: Block) -> list[dict[str, Any]]:
-    page = rendered(blocks, ENGLISH).view().to_components()
+    page = components_of(rendered(blocks, ENGLISH).view())
     return [inner for row in page if row["type"] == 1 for inner in row["components"]]
 
 

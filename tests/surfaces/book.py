@@ -44,6 +44,7 @@ from bot.text import ShortDate, Words, verbatim
 from bot.text.catalog import languages, own_name
 from bot.text.plain import quoted, rows
 from bot.text.writer import PlainMarkup, short, spelt, write
+from tests.adapters.discord.fits import components_of
 from tests.world import START
 
 BOOK = Path(__file__).with_name("surfaces.md")
@@ -249,7 +250,7 @@ def payloads(shown: Sequence[Block] | Reply | View | Form) -> dict[str, list[str
     view = View(tuple(blocks), reader, "n")
     return {
         "slack": _texts(render(blocks, reader).blocks),
-        "discord": _texts(posted(view, 1).view().to_components()),
+        "discord": _texts(components_of(posted(view, 1).view())),
     }
 
 

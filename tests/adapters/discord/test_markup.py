@@ -16,7 +16,7 @@ from bot.blocks import Buttons, Facts, Heading, Paragraph, Quote, Table, link
 from bot.boundary import Reader
 from bot.text import Code, Text, verbatim
 from bot.text.writer import write
-from tests.adapters.discord.fits import check_discord
+from tests.adapters.discord.fits import check_discord, components_of
 
 _ENGLISH = Reader("en")
 _LINK = re.compile(r"https?://[^\s<]+[^<.,:;\"'\]\s]")
@@ -97,8 +97,8 @@ def test_nothing_typed_pings_wherever_it_stands(typed: str, before: str) -> None
     told = rendered(blocks, _ENGLISH)
     assert told.pings == ()
     for page in range(len(told.pages)):
-        assert told.mentions.to_dict() == {"parse": [], "users": [], "roles": []}
-        for part in told.view(page).to_components():
+        assert dict(told.mentions.to_dict()) == {"parse": [], "users": [], "roles": []}
+        for part in components_of(told.view(page)):
             assert not re.search(r"(?<!\\)<(@|#|t:|/)", part["content"])
 
 
@@ -106,8 +106,8 @@ def test_who_is_meant_is_reached_and_nobody_else() -> None:
     ana, ben = AccountRef("discord", "", "700000000000000001"), AccountRef("slack", "T1", "U<@1>")
     blocks = (Paragraph(Text("{who} and {other}: {said}", who=ana, other=ben, said="<@700000000000000002>")),)
     told = rendered(blocks, _ENGLISH)
-    assert told.mentions.to_dict() == {"parse": [], "users": [700000000000000001], "roles": []}
-    content = told.view().to_components()[0]["content"]
+    assert dict(told.mentions.to_dict()) == {"parse": [], "users": [700000000000000001], "roles": []}
+    content = components_of(told.view())[0]["content"]
     assert content.count("<@7") == 1
     assert "<@1>" not in content
 
@@ -145,6 +145,6 @@ def test_a_button_leads_to_a_message_and_a_text_to_copy_is_code() -> None:
     to = MessageRef(ChannelRef("discord", "10", "20"), "30")
     blocks = Quote(Text("P-1: *adopted*"), copied=True), Buttons((link(Text("Discuss"), to),))
     check_discord(blocks, _ENGLISH)
-    text, row = rendered(blocks, _ENGLISH).view().to_components()
+    text, row = components_of(rendered(blocks, _ENGLISH).view())
     assert text["content"] == "```\nP-1: *adopted*\n```"
     assert row["components"][0]["url"] == "https://discord.com/channels/10/20/30"
