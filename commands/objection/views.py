@@ -225,6 +225,8 @@ def to_resolve(objection: Objection) -> Need:
     word = Text("{name} answered your objection:", name=who(objection.answerer))
     if objection.kind == Kind.COMMENT:
         word = Text("{name} answered your comment:", name=who(objection.answerer))
+    if objection.unconfirmed:
+        word = Text("{name} answered what came by e-mail in your name:", name=who(objection.answerer))
     asks = Text("The proposal stays as it is. Does this resolve it?")
     if objection.resolution == Resolution.CHANGES:
         asks = Text("The proposal changes. Does this resolve it?")
@@ -253,13 +255,13 @@ def without_support(objection: Objection) -> Need:
     )
 
 
-def unanswered(question: str, names: Sequence[str]) -> Words:
+def unanswered(question: str, names: Sequence[Words]) -> Words:
     """To coordinators, about the objections to one proposal."""
     return Plural(
         "{names} waits for an answer to an objection: {question}",
         "{names} wait for an answer to an objection: {question}",
         n=len(names),
-        names=listing(*map(who, names)),
+        names=listing(*names),
         question=question,
     )
 

@@ -10,9 +10,10 @@ from typing import Any
 import pytest
 
 from bot.app.wiring import App
-from bot.boundary import Answer, Door, parameters
+from bot.boundary import Answer, Door, Form, parameters
 from bot.frozen import frozen
-from bot.parse.spec import WINDOW
+from bot.commands import Record
+from bot.offers import EDIT
 from bot.parse.token import pack
 from bot.ready import PreparedCommand
 from storage.groups import groups
@@ -170,6 +171,8 @@ THINGS = (
     'remind tomorrow "Tea"',
     'meet "in 4 days"',
 )
+REFUSED_HERE = {"group create"}
+"""The channel has a group. The test above sends its windows."""
 LAST = ("member remove", "member leave", "group close", "privacy erase")
 """After them Ana can do little."""
 
@@ -187,14 +190,13 @@ async def test_each_window_is_sent_with_all_optional_fields_empty(
 
     monkeypatch.setattr(engine, "perform", watched)
 
-    async def send_windows() -> bool:
+    async def send_windows(path: str) -> bool:
         """The window that is open, and those that follow it. False: there is none."""
         seen: list[list[Asked]] = []
         while (fields := platform.fields()) and fields not in seen:
             seen.append(fields)
-            example = examples[performed[-1].spec.path]
             given = {
-                field.name: (field.answer or example.get(field.name, "Tea")) if field.required else ""
+                field.name: (field.answer or examples[path].get(field.name, "Tea")) if field.required else ""
                 for field in fields
             }
             await platform.fills(given)
@@ -208,7 +210,7 @@ async def test_each_window_is_sent_with_all_optional_fields_empty(
 
     for line in THINGS:
         await platform.types(line)
-    assert sum(times for (_, came), times in engine.answered.items() if came == 'done') >= len(THINGS), engine.answered
+    assert engine.answered["poll open", "done"] == 1 + len(WAYS_TO_VOTE)
     of_people = {path: spec for path, spec in engine.specs.items() if spec.command.right.of_people}
     typed = performed[0].request
     examples = {
@@ -217,14 +219,22 @@ async def test_each_window_is_sent_with_all_optional_fields_empty(
     }
     for number in range(2, 2 + len(WAYS_TO_VOTE)):
         await platform.types(f"vote P-{number}")
-        assert await send_windows()
+        assert await send_windows("poll vote")
     assert engine.answered["poll vote", "done"] == 1, "only the ranking has a field that is required"
 
     with_window = [path for path, spec in of_people.items() if spec.asked]
-    unopened = []
+    unopened = set()
     for path in sorted(with_window, key=lambda path: LAST.index(path) if path in LAST else -1):
-        await platform.presses(pack(path, ((WINDOW, "yes"),)))
-        if not await send_windows():
-            unopened.append(path)
-    assert unopened == []
+        # About the thing that its example names, where that is here. Else the window asks for one.
+        kinds = {param.name: param.kind for param in of_people[path].params}
+        things = {name: value for name, value in examples[path].items() if isinstance(kinds[name], Record)}
+        for given in (things, {}):
+            form = await engine.form(replace(typed, line="", door=Door.SHORTCUT, path=path, given=given))
+            if isinstance(form, Form):
+                await platform.presses(pack(EDIT, (("draft", form.draft),)))
+                assert await send_windows(form.path), path
+                break
+        else:
+            unopened.add(path)
+    assert unopened <= REFUSED_HERE
     assert not [each.getMessage() for each in caplog.records if each.levelno >= logging.ERROR]
