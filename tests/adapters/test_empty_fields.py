@@ -66,12 +66,19 @@ class OnSlack:
 
     def fields(self) -> list[Asked]:
         inputs = [block for block in self.view["blocks"] if block["type"] == "input"] if self.view else []
-        return [Asked(each["block_id"], not each["optional"], self._answer(each["element"])) for each in inputs]
+        return [
+            Asked(each["block_id"], not each["optional"], self._answer(each["element"])) for each in inputs
+        ]
 
     def _answer(self, element: Json) -> str:
         if "options" in element:
+            assert element["options"], f"Slack refuses a menu without options: {self.view}"
             return str(element.get("initial_option", element["options"][0])["value"])
-        picked = {"datetimepicker": picked_date(9), "datepicker": "2026-12-10", "conversations_select": CHANNEL}
+        picked = {
+            "datetimepicker": picked_date(9),
+            "datepicker": "2026-12-10",
+            "conversations_select": CHANNEL,
+        }
         return self.ana.id if "users" in element["type"] else picked.get(element["type"], "")
 
     async def fills(self, given: Mapping[str, str]) -> None:
@@ -147,7 +154,7 @@ async def test_balanced_rules_ask_for_stakeholder_groups_where_no_role_was_picke
     await platform.types("group create")
     given = {"name": "Tea", "rules": "balanced", "zone": "Nairobi", "stakeholders roles": ""}
     assert "stakeholders roles" in [field.name for field in platform.fields()]
-    await platform.fills({field.name: given[field.name] for field in platform.fields()})
+    await platform.fills({field.name: given.get(field.name, field.answer) for field in platform.fields()})
     assert [field.name for field in platform.fields()] == ["stakeholders", "stakeholders others"]
     await platform.fills({"stakeholders": "government | civil society", "stakeholders others": ""})
     found = await platform.app.store.read(lambda tx: groups.open_stakeholders(tx, 1))
@@ -215,7 +222,8 @@ async def test_each_window_is_sent_with_all_optional_fields_empty(
     typed = performed[0].request
     examples = {
         path: engine.prepare(replace(typed, line=line if isinstance(line, str) else line.source)).given
-        for path, spec in of_people.items() for line in [spec.command.example]
+        for path, spec in of_people.items()
+        for line in [spec.command.example]
     }
     for number in range(2, 2 + len(WAYS_TO_VOTE)):
         await platform.types(f"vote P-{number}")
