@@ -72,11 +72,10 @@ def _change(call: Call[Session], command: Propose, confirm: Button, undoing: tup
         )
     charter = read_charter(stored.rules)
     text = Text("Shall we use these rules: {rules}?", rules=rules_name(wanted))
+    if wanted.preset == charter.preset and wanted.terms.turnout != charter.terms.turnout:
+        text = Text("{said} {sentence}", said=text, sentence=how_many_vote(call, wanted) or "")
     question, kind = write(text, group.reader, PlainMarkup()), KIND if KIND in charter.kinds else ""
-    background = overrides
-    if wanted.terms.turnout != charter.terms.turnout and (number_said := how_many_vote(call, wanted)):
-        background = f"{write(number_said, group.reader, PlainMarkup())}\n{overrides}".strip()
-    short = api.open_binding_poll(call, question, background, kind, purpose=PURPOSE, subject=key)
+    short = api.open_binding_poll(call, question, overrides, kind, purpose=PURPOSE, subject=key)
     charters.propose(tx, key, group.id, wanted.preset, overrides, rules, call.seat.number, call.at)
     record.append(
         tx, group.id, "charter.proposed", call.at, by=call.seat.number, subject=short,
