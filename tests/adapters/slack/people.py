@@ -277,6 +277,9 @@ def _state(element: Json, given: str | None) -> Json:
     """What Slack says of an element: what was given (several parted by `|`), else what stood in it."""
     options = {option["value"]: option for option in element.get("options", ())}
     several = [value.strip() for value in given.split("|")] if given else []
+    several = (
+        [given] if given and given in options else several
+    )  # The mention of a user group has a bar in it.
     chosen: object = given or None
     match element["type"]:
         case "static_select" | "radio_buttons":
