@@ -14,6 +14,7 @@ from importlib import import_module
 from typing import TYPE_CHECKING, Any, Generic
 
 from bot.engine import Engine
+from bot.frozen import frozen
 from bot.jobs.courier import Courier
 from bot.jobs.timers import run_timer
 from bot.ports import Clock, Jobs, T, Timer
@@ -37,6 +38,13 @@ _WAKE = "wake"
 Work = Callable[[], Coroutine[Any, Any, None]]
 
 
+@frozen
+class _Delivery:
+    platform: str
+    slow_at: float
+    """By the clock of the loop."""
+
+
 class Heartbeat(Generic[T]):
     def __init__(self, engine: Engine[T], courier: Courier[T], jobs: Jobs, clock: Clock) -> None:
         self._engine = engine
@@ -53,45 +61,38 @@ class Heartbeat(Generic[T]):
     async def tick(self) -> None:
         """Does all that is due: timers in order, and messages. When it returns, nothing is due any more."""
         async with self._beating:
-            sending: dict[str, asyncio.Task[int]] = {}
-            slow: set[asyncio.Task[int]] = set()
+            loop = asyncio.get_running_loop()
+            sending: dict[asyncio.Task[int], _Delivery] = {}
             self._again = True
             try:
-                while self._again or sending or slow:
+                while self._again or sending:
                     if self._again:
                         self._again = False
                         # Timers and messages take turns.
                         self._again = bool(await self._run_due_timers()) or self._again
-                        for platform in self._courier.platforms - sending.keys():
-                            sending[platform] = asyncio.create_task(self._courier.deliver(platform))
-                    if sending or slow:
-                        await self._wait_for_one(sending, slow)
+                        served = {each.platform for each in sending.values() if each.slow_at > loop.time()}
+                        for platform in self._courier.platforms - served:
+                            task = loop.create_task(self._courier.deliver(platform))
+                            sending[task] = _Delivery(platform, loop.time() + HANGING)
+                    if sending:
+                        await self._wait_for_one(sending)
                     self._again = self._again and not self._stopped  # The rest waits for the next start.
             except asyncio.CancelledError:
-                for task in (*sending.values(), *slow):
+                for task in sending:
                     task.cancel()
                 raise
             finally:
-                if sending or slow:  # Nothing that is on its way is left behind.
-                    await asyncio.wait((*sending.values(), *slow))
+                if sending:  # Nothing that is on its way is left behind.
+                    await asyncio.wait(sending)
         await self._set_alarm()
 
-    async def _wait_for_one(
-        self, sending: dict[str, asyncio.Task[int]], slow: set[asyncio.Task[int]]
-    ) -> None:
-        """Waits until a delivery is done. Those that take long become `slow`, and the next ones start beside them."""
-        tasks = (*sending.values(), *slow)
-        done, _ = await asyncio.wait(tasks, timeout=HANGING, return_when=asyncio.FIRST_COMPLETED)
-        if not done:
-            slow.update(sending.values())
-            sending.clear()
-            self._again = True
-        for task in done & slow:
-            slow.remove(task)
-            task.result()
-            self._again = True
-        for platform in [name for name, task in sending.items() if task in done]:
-            self._again = bool(sending.pop(platform).result()) or self._again
+    async def _wait_for_one(self, sending: dict[asyncio.Task[int], _Delivery]) -> None:
+        """Waits until a delivery is done, or takes long. Then timers run, and the next one starts beside it."""
+        done, _ = await asyncio.wait(sending, timeout=HANGING, return_when=asyncio.FIRST_COMPLETED)
+        self._again = self._again or not done
+        for task in done:
+            del sending[task]
+            self._again = bool(task.result()) or self._again
 
     async def _run_due_timers(self) -> int:
         if leap := self._clock.leap:
