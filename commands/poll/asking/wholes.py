@@ -67,6 +67,7 @@ def check_who_finished(call: Call[Session], whole: Poll, after_seat: int = 0) ->
         parts.finish(tx, whole.id, rules_of(whole).assents, seats[0], seats[-1])
     if len(seats) == most:
         polls.change(tx, whole.id, checked_seat=seats[-1])
+        outbox.cancel_timers(tx, Check.path, whole.key)  # The one that runs may be due at the same moment.
         outbox.add_timer(tx, Check.path, whole.key, call.at)
 
 
