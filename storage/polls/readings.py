@@ -12,7 +12,6 @@ from __future__ import annotations
 import json
 from base64 import urlsafe_b64encode
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import asdict
 from functools import lru_cache
 from hashlib import sha256
 from itertools import islice
@@ -84,7 +83,9 @@ def read(stored: str) -> Readings:
 
 
 def write(readings: Readings) -> str:
-    return json.dumps(asdict(readings), separators=(",", ":"))
+    return json.dumps(
+        {"current": readings.current, "older": readings.older, "shown": readings.shown}, separators=(",", ":")
+    )
 
 
 class _Position(FunctionElement[int]):

@@ -9,12 +9,14 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 from typing import Final
-from unicodedata import east_asian_width, normalize
+from unicodedata import combining, east_asian_width, normalize
 
 from bot.moments.slips import distance
 
 _WORD: Final = re.compile(r"-?\d+(?:[.,:]\d+)*|[^\W\d]+|[^\w\s.,;:!?'\"‘’“”«»()\-–—¿¡，。？！、،؟]")
 """A number, a word, or a sign such as % or €. Punctuation is none."""
+_NEGATIONS: Final = frozenset("not nor none never non pas sans sin sem nao nunca нет без".split())
+"""One letter can make them of another word: now, not."""
 _SHORTEST: Final = 3
 """Letters. In shorter words one letter is the meaning: "option A", "in" and "on"."""
 _LONG: Final = 7
@@ -26,15 +28,33 @@ _LONGEST: Final = 60
 def corrections(before: str, after: str) -> list[tuple[str, str]] | None:
     """The words that were corrected, each as it was and as it is. None: more has changed than the spelling. Capitals,
     blanks and punctuation are free. No word may come, go or move, and no number may change."""
-    old, new = _WORD.findall(normalize("NFC", before)), _WORD.findall(normalize("NFC", after))
-    if len(old) != len(new):
-        return None
+    old, new = _words(before), _words(after)
+    if len(old) != len(new):  # A blank too many, or one too few
+        same = [word for word in old if not word.isalpha()] == [word for word in new if not word.isalpha()]
+        return [] if same and _plain("".join(old)) == _plain("".join(new)) else None
     pairs = [(was, now) for was, now in zip(old, new, strict=True) if was.casefold() != now.casefold()]
-    return pairs if all(_is_slip(was.casefold(), now.casefold()) for was, now in pairs) else None
+    return pairs if all(_is_slip(_plain(was), _plain(now)) for was, now in pairs) else None
+
+
+def _words(text: str) -> list[str]:
+    """A word that stands twice is there once."""
+    found = _WORD.findall(normalize("NFC", text))
+    return [
+        word
+        for word, before in zip(found, ["", *found], strict=False)
+        if word != before or not word.isalpha()
+    ]
+
+
+def _plain(word: str) -> str:
+    """Without capitals and accents."""
+    return "".join(sign for sign in normalize("NFD", word.casefold()) if not combining(sign))
 
 
 def _is_slip(was: str, now: str) -> bool:
     shorter, longer = sorted((was, now), key=len)
+    if was == now or _NEGATIONS.intersection((was, now)):
+        return was == now
     if not (was.isalpha() and now.isalpha()) or not _SHORTEST <= len(longer) <= _LONGEST:
         return False
     if east_asian_width(was[0]) == "W":  # Each character is a word: one more can mean "not".

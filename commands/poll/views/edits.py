@@ -57,7 +57,7 @@ def _what_changed(edit: Edit) -> Iterator[tuple[tuple[str, str], Words]]:
 
 def _correction(edit: Edit) -> Words:
     if not edit.words:
-        return Text("Capitals or punctuation were corrected.")
+        return Text("Small slips were corrected, such as capitals or punctuation.")
     words: list[Words] = [Text("“{was}” is now “{now}”", was=was, now=now) for was, now in edit.words]
     text = Text("The spelling was corrected: {words}.", words=listing(*words))
     return sentences(Text("Part {part} changed.", part=edit.part), text) if edit.part else text
