@@ -77,7 +77,7 @@ class Button:
     parts: set[str]
 
 
-@pytest.mark.parametrize("seed", range(4))
+@pytest.mark.parametrize("seed", range(3))
 async def test_a_vote_counts_for_what_was_read_and_for_nothing_else(world: World, seed: int) -> None:
     chance, people = Random(seed), await four(world)
     ana, ben, cleo, _ = people

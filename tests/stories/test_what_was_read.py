@@ -92,7 +92,7 @@ async def test_a_translation_that_goes_takes_the_votes_of_its_readers_only(world
     assert await votes(ana) == 2
     await ben.says("/vote P-1 non")
     await world.passes(days=6, hours=1)
-    assert "That is too soon" in (await ana.says("/poll P-1 translate french -")).text, (
+    assert "That is too soon" in (await ana.says("/poll P-1 translate french question:-")).text, (
         "nobody drops votes late"
     )
 
@@ -132,7 +132,9 @@ async def test_a_correction_keeps_the_votes_and_everybody_sees_it(world: World) 
     await ana.says('/poll "Hire the auditor?"')
     for voter in people:
         await voter.says("/vote P-1 yes")
-    window = await ana.opens("/poll P-1 edit window:yes")
+    await ana.presses("Edit")
+    window = world.answer
+    assert isinstance(window, Form)
     heard = await ana.fills(window, **{"question": "Fire the auditor?", "+spelling": "spelling"})
     assert "4 people have answered. That stays, and they are told." in heard.text
     assert "Spelling corrected Tue 1 Dec. Votes were kept." in heard.post()

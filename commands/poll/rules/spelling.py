@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
+from difflib import SequenceMatcher
 from typing import Final
 from unicodedata import combining, east_asian_width, normalize
 
@@ -31,7 +32,10 @@ def corrections(before: str, after: str) -> list[tuple[str, str]] | None:
     old, new = _words(before), _words(after)
     if len(old) != len(new):  # A blank too many, or one too few
         same = [word for word in old if not word.isalpha()] == [word for word in new if not word.isalpha()]
-        return [] if same and _plain("".join(old)) == _plain("".join(new)) else None
+        if not same or _plain("".join(old)) != _plain("".join(new)):
+            return None
+        changes = SequenceMatcher(a=old, b=new, autojunk=False).get_opcodes()
+        return [(" ".join(old[a:b]), " ".join(new[c:d])) for how, a, b, c, d in changes if how != "equal"]
     pairs = [(was, now) for was, now in zip(old, new, strict=True) if was.casefold() != now.casefold()]
     return pairs if all(_is_slip(_plain(was), _plain(now)) for was, now in pairs) else None
 
