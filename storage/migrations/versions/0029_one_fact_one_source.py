@@ -21,6 +21,9 @@ def upgrade() -> None:
     index_what_is_open()
     parts_without_rolls()
     votes_for_what_was_read()
+    true_minutes()
+    usual_number_of_votes()
+    whose_email_it_is()
 
 
 def confirmed_signatures() -> None:
@@ -98,6 +101,8 @@ def index_what_is_open() -> None:
     op.create_index("ix_absence_end", "absence", ["seat_id", "until"])
     op.drop_index("ix_outbox_address", "outbox")
     op.create_index("ix_outbox_address", "outbox", ["address", "state"])
+    op.drop_index("ix_seat_person_id", "seat")
+    op.create_index("ix_seat_person", "seat", ["person_id", "group_id"])
     op.create_index("ix_poll_group_end", "poll", ["group_id", "ended_at"])
     op.create_index("ix_turn_group_state", "turn", ["group_id", "state"])
     op.create_index("ix_decision_review", "decision", ["group_id", "review_at"])
@@ -185,3 +190,53 @@ def parts_without_rolls() -> None:
         WHERE NOT EXISTS (SELECT 1 FROM ballot WHERE poll_id = whole.id AND seat_id = vote.seat_id)
         GROUP BY whole.id, whole.version, vote.seat_id
     """)
+
+
+def true_minutes() -> None:
+    """On whose word somebody was there, what the public reads of minutes, points of order, and kept meetings."""
+    for name, column, kind, default in (
+        ("presence", "said_by", sa.Integer(), sa.text("0")),
+        ("approved_minutes", "for_others", sa.String(), sa.text("''")),
+        ("speech", "is_order", sa.Boolean(), sa.false()),
+        ("speech", "about", sa.String(), sa.text("''")),
+        ("meeting", "is_kept", sa.Boolean(), sa.false()),
+    ):
+        with op.batch_alter_table(name) as table:
+            table.add_column(sa.Column(column, kind, server_default=default, nullable=False))
+        with op.batch_alter_table(name) as table:
+            table.alter_column(column, server_default=None)
+
+
+def usual_number_of_votes() -> None:
+    """Three after three days was what all groups had, and it grew with them. Now it would mean three."""
+    old, new = "1/2, or 3 after 3 days", "1/2, or the usual number after 3 days"
+    op.execute(sa.text("UPDATE charter SET rules = replace(rules, :old, :new)").bindparams(old=old, new=new))
+
+
+def whose_email_it_is() -> None:
+    # Older e-mails have no digest, so no answer to them is a vote: strangers could work out their marks.
+    op.add_column("letter", sa.Column("digest", sa.String(), server_default="", nullable=False))
+    op.create_table(
+        "letter_answer",
+        *(sa.Column(name, sa.String(), nullable=False) for name in ("key", "account", "replies_to", "reply")),
+        sa.Column("at", UtcDateTime(), nullable=False),
+        sa.PrimaryKeyConstraint("key", name=op.f("pk_letter_answer")),
+    )
+    op.create_index(op.f("ix_letter_answer_account"), "letter_answer", ["account"])
+    op.create_index(op.f("ix_letter_answer_at"), "letter_answer", ["at"])
+    op.create_table(
+        "new_addresses",
+        sa.Column("kind", sa.String(), nullable=False),
+        sa.Column("day", sa.String(), nullable=False),
+        sa.Column("sent", sa.Integer(), nullable=False),
+        sa.PrimaryKeyConstraint("kind", name=op.f("pk_new_addresses")),
+    )
+    with op.batch_alter_table("objection", table_kwargs={"sqlite_autoincrement": True}) as table:
+        table.add_column(sa.Column("unconfirmed", sa.Boolean(), server_default=sa.false(), nullable=False))
+        table.drop_constraint(op.f("uq_objection_poll_id_raised_by_kind"), type_="unique")
+    op.execute("UPDATE objection SET unconfirmed = TRUE WHERE heard_at <> ''")
+    op.create_index("ix_objection_poll_id", "objection", ["poll_id", "raised_by"])
+    own, confirmed = ["poll_id", "raised_by", "kind"], sa.text("NOT unconfirmed")
+    op.create_index(
+        "ix_objection_own", "objection", own, unique=True, sqlite_where=confirmed, postgresql_where=confirmed
+    )
