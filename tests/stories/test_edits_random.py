@@ -1,10 +1,10 @@
-"""Edits, corrections, translations, cancellations and votes in any order, against a model that remembers what each voter
-had before their eyes."""
+"""Edits, corrections, translations, cancellations and votes in any order, against a model that remembers what each
+voter had before their eyes."""
 
 from __future__ import annotations
 
 from dataclasses import dataclass, field, replace
-from random import Random
+from random import Random  # noqa: TID251 - the same orders in each run
 
 import pytest
 
