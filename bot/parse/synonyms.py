@@ -77,7 +77,7 @@ _FIRST: Final = (
     ("meeting show", "start meeting, begin meeting, meeting start, meeting begin"),  # It begins by itself.
     ("meeting move longer", "meeting extend, meeting prolong, extend meeting"),
     ("meeting topic", "topic, add topic, agenda add, meeting add topic"),
-    ("meeting untopic", "remove topic, agenda remove, meeting remove topic, meeting delete topic"),
+    ("meeting topic remove", "remove topic, agenda remove, meeting remove topic, meeting delete topic"),
     ("meeting next", "next speaker, meeting next speaker"),
     ("meeting take", "next topic, meeting next topic"),
     ("meeting take end", "end meeting, close meeting, finish meeting, meeting end"),
@@ -119,7 +119,7 @@ _FIRST: Final = (
     ("group close", "group delete, group archive"),
     ("rota next", "next, calendar, facilitator, who facilitates, manage turns, manage rota"),
     ("rota create", "rota set up"),
-    ("rota leave who:", "rota remove @"),
+    ("rota leave", "rota remove @"),
     ("rota swap", "swap"),
     ("rota leave back:yes", "rota join, rota add @"),
     ("digest now", "weekly, this week, summary, report"),

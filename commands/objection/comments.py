@@ -3,24 +3,27 @@ thousands."""
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
+from typing import Any
 
-from bot.blocks import Block, Heading, Paragraph
+from bot.blocks import Block, Buttons, Heading, Paragraph
 from bot.boundary import Field, Form, Input, Reply, Suggestion
 from bot.budgets import Budget, must_have_left
 from bot.daily import MAILED
+from bot.endings import undo_step
 from bot.feature import Call, RelatedDetails, passes
 from bot.record.chain import Canonical
 from bot.refusals import malformed
 from bot.text import Text, verbatim
+from bot.text.phrases import who
 from commands.objection import comment_views as views
 from commands.objection import guards, offered
 from commands.objection.commands import ORGANISATION, Answer, Hide, Kind, List, State
 from commands.poll import api
-from storage import news, outbox, record
+from storage import news, notices, outbox, record
 from storage.news import Notice
-from storage.polls import comments, polls
+from storage.polls import comments, objections, polls
 from storage.polls.objections import Objection
 from storage.polls.polls import Poll
 from storage.session import Session
@@ -160,9 +163,26 @@ def hide(call: Call[Session], command: Hide) -> Reply:
     tx, comment = call.tx, command.objection
     guards.may_hide(call, comment)
     seq = record.note(call, "objection.hidden", comment, ruling=command.text)
+    states = comments.states_of_alike(tx, comment.poll_id, comment.id, comment.text)
     number = comments.hide(tx, comment.poll_id, comment.id, comment.text, call.seat.number, seq)
     outbox.refresh_cards(tx, "poll card", comment.poll_key.partition(".")[0])
-    return Reply.of(views.hidden(number, command.text))
+    notices.tell(call, seq, comment.question, news.persons_of(tx, comment.group_id, [comment.raised_by]))
+    undo = undo_step(call, Hide, comment=comment.key, seq=seq, states=states)
+    whose = Paragraph(Text("{id} by {name}", id=comment.short, name=who(comment.name)))
+    return Reply((Paragraph(views.hidden(number, command.text)), whose, Buttons(undo)))
+
+
+def show_again(call: Call[Session], before: Mapping[str, Any]) -> Reply:
+    """**Undo**: all that were hidden at once."""
+    tx, comment = call.tx, objections.by_key(call.tx, call.group.id, before["comment"])
+    assert comment is not None, "a comment is never deleted"
+    for objection_id, state in before["states"]:
+        objections.overrule(tx, objection_id, 0, 0)
+        objections.move(tx, objection_id, state)
+    record.note(call, "objection.restored", comment)
+    outbox.refresh_cards(tx, "poll card", comment.poll_key.partition(".")[0])
+    notices.take_back(tx, comment.group_id, before["seq"], call.at)
+    return Reply.of(Text("Everybody can read it again."))
 
 
 def _shown(call: Call[Session], found: Sequence[Objection]) -> Iterable[Block]:

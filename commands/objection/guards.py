@@ -43,7 +43,7 @@ def may_object(call: Call[Session], poll: Poll) -> None:
         raise Refusal(Text("Too late: this poll closed {closed}.", closed=When(poll.closes_at)))
 
 
-def _must_be_live(call: Call[Session], objection: Objection) -> None:
+def must_be_live(call: Call[Session], objection: Objection) -> None:
     """Raises Refusal for what is settled, and once the poll has come to a result."""
     if objection.state not in LIVE:
         state = Bold(views.STATES[State(objection.state)])
@@ -56,7 +56,7 @@ def _must_be_live(call: Call[Session], objection: Objection) -> None:
 
 
 def may_support(call: Call[Session], objection: Objection) -> None:
-    _must_be_live(call, objection)
+    must_be_live(call, objection)
     if objection.was_asked_for:
         raise Refusal(Text("Comments are not counted. Write your own."))
     if is_own(call, objection):
@@ -69,7 +69,7 @@ def may_support(call: Call[Session], objection: Objection) -> None:
 
 
 def may_answer(call: Call[Session], objection: Objection) -> None:
-    _must_be_live(call, objection)
+    must_be_live(call, objection)
     if is_own(call, objection):
         raise not_allowed(Text("This is your own objection. Somebody else answers it."))
     if call.seat.number != objection.asked_by and call.seat.acts_as.rank < Role.FACILITATOR.rank:
@@ -80,7 +80,7 @@ def may_answer(call: Call[Session], objection: Objection) -> None:
 
 
 def may_resolve(call: Call[Session], objection: Objection) -> None:
-    _must_be_live(call, objection)
+    must_be_live(call, objection)
     if not is_own(call, objection):
         text = Text("Only {name} can say this.", name=phrases.who(objection.name))
         raise not_allowed(text, views.button(objection, Text("Details"), "objection show"))
@@ -94,14 +94,14 @@ def may_keep(call: Call[Session], objection: Objection) -> None:
 
 def may_withdraw(call: Call[Session], objection: Objection) -> None:
     """One's own, or one's support."""
-    _must_be_live(call, objection)
+    must_be_live(call, objection)
     if not is_own(call, objection) and not supports(call, objection):
         raise not_allowed(Text("Only {name} can withdraw this.", name=phrases.who(objection.name)))
 
 
 def may_overrule(call: Call[Session], objection: Objection) -> None:
     """Only a neutral facilitator."""
-    _must_be_live(call, objection)
+    must_be_live(call, objection)
     if objection.kind == Kind.COMMENT:
         raise Refusal(Text("A comment does not block, so nobody overrules it."))
     poll = polls.find_anywhere(call.tx, objection.poll_key)
@@ -122,7 +122,7 @@ def may_hide(call: Call[Session], objection: Objection) -> None:
 
 def may_treat(call: Call[Session], objection: Objection) -> None:
     """As an objection. Who can vote objects themselves: nobody turns their vote round."""
-    _must_be_live(call, objection)
+    must_be_live(call, objection)
     if objection.kind != Kind.COMMENT:
         raise Refusal(Text("This is an objection already."))
     if objection.was_asked_for:

@@ -168,19 +168,25 @@ def _edit(objection: Objection) -> Button:
     return _of_its_poll(objection, Text("Edit question"), "poll amend", window="yes")
 
 
-def resolved(objection: Objection, answers: Sequence[tuple[Words, str]]) -> tuple[Block, ...]:
+def resolved(
+    objection: Objection, answers: Sequence[tuple[Words, str]], undo: Sequence[Button]
+) -> tuple[Block, ...]:
     """`answers` that the person may want to give now, each with its value."""
     asks = Text("Resolved. Thank you. Do you agree now?") if answers else Text("Resolved. Thank you.")
-    return Paragraph(asks), *_vote(objection, answers)
+    return Paragraph(asks), Paragraph(said(objection.text)), *_vote(objection, answers, undo)
 
 
-def withdrawn(objection: Objection, answers: Sequence[tuple[Words, str]]) -> tuple[Block, ...]:
-    return Paragraph(Text("Withdrawn.")), *_vote(objection, answers)
+def withdrawn(
+    objection: Objection, answers: Sequence[tuple[Words, str]], undo: Sequence[Button]
+) -> tuple[Block, ...]:
+    return Paragraph(Text("Withdrawn.")), Paragraph(said(objection.text)), *_vote(objection, answers, undo)
 
 
-def _vote(objection: Objection, answers: Sequence[tuple[Words, str]]) -> tuple[Block, ...]:
+def _vote(
+    objection: Objection, answers: Sequence[tuple[Words, str]], undo: Sequence[Button]
+) -> tuple[Block, ...]:
     buttons = tuple(_of_its_poll(objection, label, "poll vote", choice=choice) for label, choice in answers)
-    return (Buttons(buttons),) if buttons else ()
+    return (Buttons((*buttons, *undo)),) if buttons or undo else ()
 
 
 # What waits for somebody

@@ -6,7 +6,7 @@ from bot.feature import ButtonPressed, Call, Feature, Handler, Lookup, Message, 
 from bot.place_events import MemberGone, ProfileSeen
 from bot.text import Text
 from commands.personal import commands, daily, handlers, settings
-from storage import news
+from storage import news, notices
 from storage.news import Notice
 from storage.session import Session
 
@@ -41,5 +41,5 @@ feature = Feature[Session](
         MemberGone: daily.member_gone,
         ProfileSeen: settings.profile_seen,
     },
-    overview=Overview(waits=(handlers.unreached,), sought=(news.REFUSES,)),
+    overview=Overview(waits=(handlers.unreached, handlers.changes), sought=(news.REFUSES, notices.WAITING)),
 )

@@ -47,6 +47,8 @@ class Undo(Command):
     scope = Scope.OWN
     example = "/undo"
 
+    step: Annotated[str, Line(about=Text("what is taken back"), hidden=True)] = ""
+
 
 class Weekday(StrEnum):
     MONDAY = "monday"

@@ -8,14 +8,14 @@ from bot.boundary import Reply
 from bot.commands import Named
 from bot.feature import Call, MemberLeft, MembersChanged
 from bot.people import Role
-from bot.refusals import Refusal, not_found
+from bot.refusals import Refusal, not_allowed, not_found
 from bot.text import Day, Text, Words
 from commands.rota import badges, views
 from commands.rota.commands import Leave, Override
 from commands.rota.planning import cancel_timers, fix_holders, tell_coordinators, update_turns
 from commands.rota.rules.asking import DAY, without_answer
 from commands.rota.rules.reading import FACILITATOR
-from storage import news, outbox, record
+from storage import news, notices, outbox, record
 from storage.groups import groups, seats
 from storage.rotas import pools, rotas, turns
 from storage.rotas.pools import Member
@@ -104,20 +104,27 @@ def _replaced_holders(call: Call[Session], turn: Turn, instead: Named | None) ->
 def leave(call: Call[Session], command: Leave) -> Reply:
     rota, tx = command.rota, call.tx
     must_run(call, rota)
-    member = member_of(call, rota.id, call.seat.number)
+    is_own = command.who is None or command.who.seat_id == call.seat.id
+    if not is_own and not call.coordinates:
+        raise not_allowed(Text("Only a coordinator can do this for somebody else."))
+    seat = call.seat if is_own or command.who is None else seats.seat(tx, command.who.seat_id or 0)
+    member = member_of(call, rota.id, seat.number if seat else 0)
+    if member.out is not command.back and not is_own:
+        raise Refusal(views.takes_part(member.name, back=command.back))
     if member.out is not command.back:
         raise Refusal(
             Text("You take part already.") if command.back else Text("You take no turns in this rotation.")
         )
     kind = "rota.returned" if command.back else "rota.left"
-    record.note(call, kind, rota, {"participant": member.number})
+    seq = record.note(call, kind, rota, {"participant": member.number})
+    notices.tell(call, seq, rota.role, news.persons_of(tx, rota.group_id, [member.number]))
     pools.stand(tx, rota.id, member.number, call.at, out=not command.back)
     for turn in turns.of_rota(tx, rota.id):
         holder = turn.holder(member.number) if turn.state == State.GIVEN else None
         if holder is not None:
             turns.let_go(tx, holder, HolderState.GONE, call.at)
     update_turns(call, rota.id)
-    return Reply(views.left(rota, back=command.back))
+    return Reply(views.left(rota, None if is_own else member, back=command.back))
 
 
 def member_left(call: Call[Session], event: MemberLeft) -> None:

@@ -13,6 +13,7 @@ down_revision = "0028"
 
 
 def upgrade() -> None:
+    change_notices()
     confirmed_signatures()
     ask_platforms_about_people()
     one_outcome()
@@ -86,3 +87,20 @@ def one_outcome() -> None:
         "UPDATE poll SET told_in = key WHERE key IN (SELECT subject FROM outbox WHERE kind = 'decision reply')"
     )
     op.execute("UPDATE outbox SET kind = 'poll result' WHERE kind = 'decision reply'")
+
+
+def change_notices() -> None:
+    op.create_table(
+        "change_notice",
+        sa.Column("person_id", sa.Integer(), nullable=False),
+        sa.Column("thing", sa.String(), nullable=False),
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("seq", sa.Integer(), nullable=False),
+        sa.Column("title", sa.String(), nullable=False),
+        sa.Column("is_undone", sa.Boolean(), nullable=False),
+        sa.Column("at", sa.DateTime(timezone=True), nullable=False),
+        sa.ForeignKeyConstraint(["person_id"], ["person.id"], name=op.f("fk_change_notice_person_id_person")),
+        sa.PrimaryKeyConstraint("person_id", "thing", name=op.f("pk_change_notice")),
+    )
+    op.create_index(op.f("ix_change_notice_group_id"), "change_notice", ["group_id"])
+    op.create_index(op.f("ix_change_notice_thing"), "change_notice", ["thing"])
