@@ -1,8 +1,8 @@
 """What ends, moves or replaces something says so in one way, and can be taken back for an hour.
 
-A handler answers with `ended(…)`. Its **Undo** is `undo_step(…)`: what was before waits in a draft of that person, where
-nobody can forge it. The engine checks the hour and the rights again, and gives it to `Handler.undo`. Commands that have
-an opposite which people can type use that instead (`offers.undo`). Those concerned are told by `storage.notices`.
+A handler answers with `ended(…)`. Its **Undo** is `undo_step(…)`: what was before waits in a draft of that person,
+where nobody can forge it. `take_back` checks the hour and the rights again, and gives it to `Handler.undo`. Where
+people can type the opposite command, its button is the Undo (`offers.undo`). `storage.notices` tells those concerned.
 """
 
 from __future__ import annotations

@@ -84,6 +84,21 @@ def signed(poll: Poll, organisation: str, *, is_confirmed: bool) -> tuple[Block,
     return Paragraph(words.sentences(text, again)), *unconfirmed, Buttons((back,))
 
 
+def unsigned(organisation: str, undo: Sequence[Button]) -> tuple[Block, ...]:
+    text = Text("You no longer sign this letter.")
+    if organisation:
+        text = Text("You no longer sign this letter for {organisation}.", organisation=Bold(organisation))
+    return Paragraph(text), Buttons(tuple(undo))
+
+
+def replaced(organisation: str, undo: Sequence[Button]) -> tuple[Block, ...]:
+    """Everybody signs once. `organisation`: for whom they had signed."""
+    text = Text("This replaces your signature with your own name.")
+    if organisation:
+        text = Text("This replaces your signature for {organisation}.", organisation=Bold(organisation))
+    return Paragraph(text), Buttons(tuple(undo))
+
+
 def to_sign_again(letter: EditedLetter) -> Need:
     """Who does not answer is no longer listed."""
     word = Bold(Text("The letter changed:"))

@@ -98,7 +98,7 @@ def change_notices() -> None:
         sa.Column("seq", sa.Integer(), nullable=False),
         sa.Column("title", sa.String(), nullable=False),
         sa.Column("is_undone", sa.Boolean(), nullable=False),
-        sa.Column("at", sa.DateTime(timezone=True), nullable=False),
+        sa.Column("at", UtcDateTime(), nullable=False),
         sa.ForeignKeyConstraint(["person_id"], ["person.id"], name=op.f("fk_change_notice_person_id_person")),
         sa.PrimaryKeyConstraint("person_id", "thing", name=op.f("pk_change_notice")),
     )
