@@ -50,7 +50,7 @@ def evidence(tx: Session, poll: PollBase) -> Evidence:
     result, raised = result_json.read(poll.result), objections.against(tx, poll.id)
     line, verdict = result.overall, result.verdict
     is_known = bool(result.method.traits.favour) and not line.withheld and not poll.parts
-    given_up = raised.content.intersection(ballots.voters_for(tx, poll.id, poll.version, OBJECT))
+    given_up = raised.content.intersection(ballots.voters_for(tx, poll.id, OBJECT))
     return Evidence(
         seats=line.seats,
         voted=line.voted,
