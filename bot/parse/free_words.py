@@ -105,7 +105,7 @@ class WordPlacer:
         return [
             param
             for param in self._spec.params_that(suits)
-            if param.name not in self.given and param.name not in _ONLY_BY_NAME
+            if param.name not in self.given and param.name not in _ONLY_BY_NAME and not param.kind.hidden
         ]
 
     def only(

@@ -72,8 +72,8 @@ def _items(typed: str) -> Sequence[str]:
     """What may be a part: a row of a table, a paragraph, a line, or an item of a list in one line."""
     lines = [line.strip() for line in typed.strip().splitlines()]
     if len(lines) < 2:
-        items = split_list(typed)
-        return items if len(items) > 1 else read_list(typed).items  # `1. Purpose 2. Scope`
+        read = read_list(typed)
+        return split_list(typed) if "|" in typed or read.also else read.items  # Bars keep their numbers.
     if all("\t" in line or line.startswith("|") for line in lines if line):
         return _rows([line for line in lines if not _RULE.fullmatch(line)])
     return re.split(r"\n\s*\n", "\n".join(lines)) if "" in lines else lines
