@@ -32,8 +32,6 @@ FARTHEST: Final = timedelta(days=366 * 5)
 _FIGURES: Final = r"\d\s*[./-]\s*\d"
 """A date such as 01/02: nobody knows which number is the month."""
 BEFORE_PERIOD: Final = r"^(?:{by}|{to}|on|{until}|till|{before}|{for})\s+"
-_NTH: Final = r"\w+(?:,| {and}| &) \w+ [^\W\d]"
-"""`2nd and 4th tuesday` is every month."""
 _OF_MONTH: Final = r"\b{of the month}\b"
 
 _LATER: Final = ("12:00", "17:00", "21:00")
@@ -199,8 +197,6 @@ def _repeated(typed: str, zone: str, at: datetime) -> Schedule:
     try:
         rhythm = read_rhythm(typed, zone)
     except NoRhythm as unread:
-        if pattern(_NTH).match(typed) and is_rhythm(f"every {typed}"):
-            return _repeated(f"every {typed}", zone, at)
         raise _not_understood() from unread
     except Misread as misread:
         raise malformed("when", misread.text, *misread.answers) from misread

@@ -82,8 +82,8 @@ def is_wanted(call: Call[Session], command: Raise) -> bool:
     poll = command.poll
     if command.kind is not Kind.OBJECTION or call.seat_or_none is None:
         return False
-    if command.shown is not Shown.NAME:
-        return True
+    if command.shown is not Shown.NAME or (poll.parts and not command.part):
+        return command.shown is not Shown.NAME
     return (
         own(call, api.part_named(call, poll, command.part) if poll.parts else poll, call.seat.number)
         is not None
