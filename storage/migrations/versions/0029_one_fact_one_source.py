@@ -21,6 +21,7 @@ def upgrade() -> None:
     index_what_is_open()
     parts_without_rolls()
     votes_for_what_was_read()
+    true_minutes()
     change_notices()
 
 
@@ -186,6 +187,21 @@ def parts_without_rolls() -> None:
         WHERE NOT EXISTS (SELECT 1 FROM ballot WHERE poll_id = whole.id AND seat_id = vote.seat_id)
         GROUP BY whole.id, whole.version, vote.seat_id
     """)
+
+
+def true_minutes() -> None:
+    """On whose word somebody was there, what the public reads of minutes, points of order, and kept meetings."""
+    for name, column, kind, default in (
+        ("presence", "said_by", sa.Integer(), sa.text("0")),
+        ("approved_minutes", "for_others", sa.String(), sa.text("''")),
+        ("speech", "is_order", sa.Boolean(), sa.false()),
+        ("speech", "about", sa.String(), sa.text("''")),
+        ("meeting", "is_kept", sa.Boolean(), sa.false()),
+    ):
+        with op.batch_alter_table(name) as table:
+            table.add_column(sa.Column(column, kind, server_default=default, nullable=False))
+        with op.batch_alter_table(name) as table:
+            table.alter_column(column, server_default=None)
 
 
 def change_notices() -> None:
