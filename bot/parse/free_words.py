@@ -481,6 +481,8 @@ class WordPlacer:
         rest = rest[skipped:]
         is_whole = is_text(rest[0]) and not isinstance(param.kind, Many)
         taken = 1 if is_whole else self.length(param, rest)
+        if param.name == "about" and self._spec.called(words[0].text.casefold()):
+            taken = taken or self.length_of_name(rest)  # `speak about the budget`
         if not taken:
             return 0
         moves = isinstance(param.kind, Moment) and param.kind.moves
