@@ -171,11 +171,11 @@ def _edit(objection: Objection) -> Button:
 def resolved(objection: Objection, answers: tuple[Button, ...]) -> tuple[Block, ...]:
     """`answers` that the person may want to give now, each with its value."""
     asks = Text("Resolved. Thank you. Do you agree now?") if answers else Text("Resolved. Thank you.")
-    return Paragraph(asks), *_vote(answers)
+    return Paragraph(asks), Paragraph(said(objection.text)), *_vote(answers)
 
 
 def withdrawn(objection: Objection, answers: tuple[Button, ...]) -> tuple[Block, ...]:
-    return Paragraph(Text("Withdrawn.")), *_vote(answers)
+    return Paragraph(Text("Withdrawn.")), Paragraph(said(objection.text)), *_vote(answers)
 
 
 def _vote(answers: tuple[Button, ...]) -> tuple[Block, ...]:

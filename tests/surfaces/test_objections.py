@@ -47,7 +47,10 @@ async def test_it_is_answered_and_whoever_objected_says_if_that_is_enough(world:
     answered = await waiting(world, chloe, "answered")
     as_in_book("objection-answered", answered, name="ana", reply="Chapter 4 has them now.")
     heard = await chloe.says("/objection accept O-1")
-    assert heard.text == "Resolved. Thank you. Do you agree now?\n[1] Agree  [2] Stand aside"
+    assert (
+        heard.text
+        == f"Resolved. Thank you. Do you agree now?\n{REASON}\n[1] Agree  [2] Stand aside  [3] Undo"
+    )
     assert "Blocked" not in heard.post()
 
 
@@ -63,6 +66,8 @@ async def test_what_each_press_answers(world: World) -> None:
     assert heard.text == "Your objection stays open."
     assert f"chloé still objects. {REASON}" in heard.post()
     heard = await ben.says('/object O-1 overrule "Page 4 has the prices."')
-    assert heard.text == "Overruled. chloé is told, with your reason."
+    assert heard.text == (
+        f"Overruled. chloé is told, with your reason.\nObjection: {REASON}\nReason: Page 4 has the prices.\n[1] Undo"
+    )
     assert "Blocked" not in heard.post()
     assert "Overruled by ben: Page 4 has the prices." in (await dan.says("/object O-1")).text
