@@ -105,7 +105,7 @@ class WordPlacer:
         return [
             param
             for param in self._spec.params_that(suits)
-            if param.name not in self.given and param.name not in _ONLY_BY_NAME
+            if param.name not in self.given and param.name not in _ONLY_BY_NAME and not param.kind.hidden
         ]
 
     def only(
@@ -481,6 +481,8 @@ class WordPlacer:
         rest = rest[skipped:]
         is_whole = is_text(rest[0]) and not isinstance(param.kind, Many)
         taken = 1 if is_whole else self.length(param, rest)
+        if param.name == "about" and self._spec.called(words[0].text.casefold()):
+            taken = taken or self.length_of_name(rest)  # `speak about the budget`
         if not taken:
             return 0
         moves = isinstance(param.kind, Moment) and param.kind.moves
