@@ -11,8 +11,8 @@ import pytest
 
 from bot.app.wiring import App
 from bot.boundary import Answer, Door, Form, parameters
-from bot.frozen import frozen
 from bot.commands import Record
+from bot.frozen import frozen
 from bot.offers import EDIT
 from bot.parse.token import pack
 from bot.ready import PreparedCommand
