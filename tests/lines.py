@@ -10,7 +10,6 @@ import argparse
 import asyncio
 import json
 import re
-import shutil
 import sqlite3
 import sys
 from collections import Counter, defaultdict
@@ -24,6 +23,7 @@ from tempfile import TemporaryDirectory
 from bot.frozen import frozen
 from bot.refusals import Why
 from storage import record
+from tests.kept_sqlite import KeptFile
 from tests.world import START, Heard, World
 
 TABLE = Path(__file__).parent / "engine" / "lines.tsv"
@@ -116,7 +116,7 @@ async def play(table: Table, state: str, lines: Sequence[Line], folder: Path) ->
     name, _, hour = state.partition("@")
     start = datetime.combine(START, time.fromisoformat(hour or "09:00"), START.tzinfo)
     before = folder / "state.db"
-    async with _opened(before, start) as world:
+    async with _opened(f"sqlite:///{before}", start) as world:
         for who, text in table.steps_to(name):
             if who.startswith("+"):
                 await world.passes(**{"days" if who.endswith("d") else "minutes": int(who.strip("+dmin"))})
@@ -128,20 +128,19 @@ async def play(table: Table, state: str, lines: Sequence[Line], folder: Path) ->
         # Only this file is copied. What stands in the log beside it goes into it first.
         database.execute("PRAGMA wal_checkpoint(TRUNCATE)")
     played: list[Played] = []
-    for line in lines:
-        copy = folder / f"{line.id}.db"
-        shutil.copyfile(before, copy)
-        async with _opened(copy, start) as world:
-            heard = await world.person(line.who).says(line.text, CHANNEL)
-            done = [_in_words(entry) for entry in (await _entries(world))[seen:]]
-        copy.unlink()
-        played.append(Played(line, heard.text, tuple(map(" ".join, done)), _judged(line, heard, done)))
+    with closing(KeptFile(before)) as kept:
+        for line in lines:
+            with kept.story() as url:
+                async with _opened(url, start) as world:
+                    heard = await world.person(line.who).says(line.text, CHANNEL)
+                    done = [_in_words(entry) for entry in (await _entries(world))[seen:]]
+            played.append(Played(line, heard.text, tuple(map(" ".join, done)), _judged(line, heard, done)))
     return played
 
 
 @asynccontextmanager
-async def _opened(path: Path, start: datetime) -> AsyncIterator[World]:
-    world = World(f"sqlite:///{path}")
+async def _opened(url: str, start: datetime) -> AsyncIterator[World]:
+    world = World(url)
     world.stage.looks = False  # What fits the platforms is for the stories.
     world.stage.clock.move_to(start)
     await world.stage.open()

@@ -119,7 +119,8 @@ class OnDiscord:
     def _answer(self, field: dict[str, Any]) -> str:
         if options := field.get("options"):
             return str(next((each for each in options if each["default"]), options[0])["value"])
-        return {5: self.ana.number, 6: self.ana.discord.guild["roles"][-1]["id"]}.get(field["type"], "")
+        role = str(self.ana.discord.guild["roles"][-1]["id"])
+        return {5: self.ana.number, 6: role}.get(field["type"], "")
 
     async def fills(self, given: Mapping[str, str]) -> None:
         assert self.window is not None

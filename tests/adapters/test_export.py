@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import shutil
 from datetime import UTC, datetime
 from pathlib import Path
 
@@ -18,11 +19,17 @@ ana: /poll withdraw P-2 "Too early"
 """
 
 
+@pytest.fixture(scope="module")
+def talked(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    folder = tmp_path_factory.mktemp("talked")
+    assert all(step["ok"] for step in played(TALK, folder, "--database", "sqlite:///tea.db"))
+    return folder
+
+
 @pytest.fixture
-def database(tmp_path: Path) -> str:
-    url = f"sqlite:///{tmp_path / 'tea.db'}"
-    assert all(step["ok"] for step in played(TALK, tmp_path, "--database", url))
-    return url
+def database(talked: Path, tmp_path: Path) -> str:
+    shutil.copytree(talked, tmp_path, dirs_exist_ok=True)
+    return f"sqlite:///{tmp_path / 'tea.db'}"
 
 
 def test_the_calendar_of_a_group_is_written_and_can_be_read(tmp_path: Path, database: str) -> None:
