@@ -147,7 +147,7 @@ async def test_a_line_that_was_pasted_into_one_option_is_read_whole(town: Town) 
     assert (
         "is already **Nairobi**" in (await ana.uses("vote", poll="Where do we meet", choice="nairobi")).text
     )
-    posted = await ana.uses("poll", question='"Tea" or coffee?', closes='closes:"tomorrow"')
-    assert '**Posted:** "Tea" or coffee?' in posted.text
+    posted = await ana.uses("poll", question='"Tea" for all?', closes='closes:"tomorrow"')
+    assert '**Posted:** "Tea" for all?' in posted.text
     copied = await ana.uses("wg", line="</vote:74> `poll:P-2 choice:yes`")
     assert "You voted **yes**" in copied.text
