@@ -3,29 +3,38 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable
+import textwrap
+from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from datetime import timedelta
+from typing import Any
 
 from bot.blocks import Paragraph, Style, button
-from bot.boundary import Reply
+from bot.boundary import Form, Input, Reply
 from bot.commands import Need
 from bot.feature import Call
 from bot.parse.tokenizer import PART
+from bot.parse.values import KEY_MARK
 from bot.people import Role
+from bot.ready import press_button
 from bot.record.chain import Canonical
-from bot.refusals import Refusal, malformed
-from bot.text import Bold, Code, Text
+from bot.refusals import Refusal, WindowNeeded, malformed
+from bot.text import Bold, Code, Text, verbatim
 from bot.text.phrases import of_group
 from commands.member.commands import Declare
 from storage import news, outbox
 from storage.groups import interests
+from storage.polls import alternates
+from storage.polls.alternates import OffReason
 from storage.polls.polls import Poll
 from storage.record import append
 from storage.session import Session
 
 DAY, MOST = timedelta(days=1), 10
 """Statements of one person within a day."""
+_REASON = 500
+"""Characters of a statement that stand in the list of those who gave up their vote."""
+_NO_GRADE = Text("With an interest in a proposal, you do not grade it.")
 _ONLY_POLL = rf"(?i)P-[0-9]{{1,9}}(?:{PART})?"
 _LAST_WORD = rf"(?is)(.*\S)\s+\(?(P-[0-9]{{1,9}}(?:{PART})?)\)?[.!]?"
 
@@ -35,11 +44,52 @@ def can_be_about(call: Call[Session], poll: Poll) -> bool:
     return poll.state != "withdrawn"
 
 
+def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
+    """The one window for an interest in a poll. It has the tick only for somebody with a vote to give up."""
+    poll: Poll | None = known.get("poll")
+    others = tuple(field for field in form.fields if field.input is not Input.TICKS)
+    if poll is None or not _has_vote(call, poll):
+        return replace(form, fields=others)
+    (tick,) = (field for field in form.fields if field.input is Input.TICKS)
+    if poll.is_graded:
+        tick = replace(tick, value="recuse", hint=_NO_GRADE)
+    return replace(form, question=verbatim(poll.question), fields=(*others, tick))
+
+
+def _has_vote(call: Call[Session], poll: Poll) -> bool:
+    """Also somebody who is away: they can take their place back from a substitute."""
+    if poll.state != "open" or call.at >= poll.closes_at or call.person.id is None:
+        return False
+    aside = None if poll.place else alternates.non_voter(call.tx, poll.id, call.person.id)
+    return poll.place is not None or (aside is not None and aside.off == OffReason.AWAY)
+
+
 def declare(call: Call[Session], command: Declare) -> Reply:
+    """A general statement touches no vote. Somebody who can vote in the poll says in the window whether they do."""
+    text, poll = _meant(call, command)
+    if poll is None and command.recuse:
+        raise malformed("poll", Text("Which poll do you mean?"))
+    if poll is None or not (command.recuse or _has_vote(call, poll)):
+        return _save(call, text, poll)
+    if command.recuse is None:
+        raise WindowNeeded(Declare.path, {"text": text, "poll": f"{KEY_MARK}{poll.key}"})
+    if not command.recuse and poll.is_graded:
+        raise malformed("recuse", _NO_GRADE)
+    if not command.recuse:
+        return _save(call, text, poll)
+    is_known = interests.last(call.tx, call.group.id, call.seat.number, poll.id) == text
+    saved = () if is_known else _save(call, text, poll).blocks
+    reason = textwrap.shorten(text, _REASON, placeholder="…")
+    step_aside = button(
+        Text("Step aside"), "poll recuse", poll.group_id, poll=poll.key, reason=reason, sure="yes"
+    )
+    return Reply((*saved, *press_button(call, step_aside).blocks))
+
+
+def _save(call: Call[Session], text: str, poll: Poll | None) -> Reply:
     """A newer statement takes the place of the one before. An interest in a poll stays declared: who has one does not
     judge that poll."""
     tx, group, seat = call.tx, call.group, call.seat
-    text, poll = _meant(call, command)
     if poll is not None and poll.state == "withdrawn":
         raise Refusal(Text("{poll} was cancelled.", poll=Code(poll.short)))
     about = poll.short if poll else ""

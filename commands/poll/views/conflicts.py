@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 
 from bot.blocks import Block, Facts, Paragraph, State
-from bot.text import Plural, Text, Words, listing, phrases, verbatim
+from bot.text import Plural, Text, Words, listing, verbatim
 from commands.poll.values import Details, OwnVote
 from commands.poll.views import words
 from storage.polls.alternates import OffReason, Recusal
@@ -63,7 +63,7 @@ def name_with_notes(person: RollMember, stands_for: str, interested: bool) -> Wo
 def recusals(recused: Sequence[Recusal]) -> Iterable[Block]:
     if recused:
         yield Paragraph(Text("Who gave up their vote, and why:"))
-        yield Facts(tuple((verbatim(each.name), phrases.said(each.reason)) for each in recused))
+        yield Facts(tuple((verbatim(each.name), verbatim(each.reason or "–")) for each in recused))
 
 
 # Answers

@@ -171,9 +171,8 @@ def _admit(call: Call[Session], event: MembersChanged) -> None:
                 places[seat.stakeholder] -= 1
                 continue
             size = now.get(place.stakeholder) or RollSize(place.stakeholder, 0, 0)
-            is_invited = not place.available and bool(seat.invitation)
             now[place.stakeholder] = RollSize(
-                place.stakeholder, size.seats + 1, size.available + place.available, size.invited + is_invited
+                place.stakeholder, size.seats + 1, size.available + place.available
             )
         if not admitted:
             continue

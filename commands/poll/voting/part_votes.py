@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 
 from bot.boundary import Reply
 from bot.feature import Call
@@ -21,6 +21,7 @@ from commands.poll.values import CARD
 from commands.poll.views import parts as views
 from commands.poll.views.words import button
 from storage import outbox, record
+from storage.groups import interests
 from storage.polls import ballots, parts, polls, readings
 from storage.polls.parts import OwnVote
 from storage.polls.polls import Place, Poll
@@ -36,12 +37,18 @@ def vote(
     """A vote on all parts holds where the person said nothing else, in whatever order. The `place` says who enters it
     for them, if somebody does. `languages`: those that they read."""
     own, rules = parts.own_votes(call.tx, whole.id, place.seat_id, place.number), read_rules(whole.rules)
+    conflicted = must_be_free_to_grade(call.tx, whole, place)
+    own = [part for part in own if part.part not in conflicted]
     if (choice := _meant(rules, to_all(typed))) is not None:
         return _vote_on_all(call, whole, place, own, choice, reason, languages)
     try:
         said = read_by_number(typed, [part.part for part in own], lambda answer: _read(rules, answer))
     except UnknownPart as unknown:
-        raise malformed("choice", Text("There is no part {part} here.", part=unknown.args[0])) from None
+        (number,) = unknown.args
+        text = Text("There is no part {part} here.", part=number)
+        if any(part.part == number for part in polls.parts(call.tx, whole.id)):
+            text = Text("You have no vote on part {part}. Leave it out.", part=number)
+        raise malformed("choice", text) from None
     except ValueError:
         raise malformed("choice", views.how_to_vote(rules)) from None
     if OBJECT in said.values():
@@ -54,6 +61,17 @@ def vote(
         own = [part for part in own if part.part not in apart]
         said = {number: answer for number, answer in said.items() if answer != INTEREST}
     return _vote_by_part(call, whole, place, own, said, apart, languages)
+
+
+def must_be_free_to_grade(tx: Session, poll: Poll, place: Place) -> Collection[str]:
+    """Raises Refusal for somebody who declared an interest in what they would grade. They have a place only if they did
+    so before it opened. Returns the parts in which they have one."""
+    if not poll.is_graded:
+        return ()
+    conflicted = interests.declared_parts(tx, poll.part_of or poll.id, place.number)
+    if "" in conflicted or poll.part in conflicted:
+        raise not_allowed(Text("With an interest in a proposal, you do not grade it."))
+    return conflicted
 
 
 def _read(rules: Rules, typed: str) -> str:
@@ -77,7 +95,7 @@ def _step_aside(call: Call[Session], whole: Poll, numbers: Sequence[str]) -> Non
     """Who has an interest in a part does not grade it."""
     for part in polls.parts(call.tx, whole.id, call.person.id):
         if part.part in numbers:
-            press_button(call, button(part, Text("Step aside"), "poll recuse"))
+            press_button(call, button(part, Text("Step aside"), "poll recuse", sure="yes"))
 
 
 def _needs_a_reason(whole: Poll) -> Refusal:

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from bot.boundary import Reply
 from bot.feature import Call
+from bot.parse.values import KEY_MARK
 from bot.record.chain import Canonical
-from bot.refusals import Refusal, not_allowed
+from bot.refusals import Refusal, WindowNeeded, not_allowed
 from bot.text import Text, When
 from commands.poll.commands import Recuse
 from commands.poll.details import roll_as_json, roll_of
@@ -33,13 +34,20 @@ def recuse(call: Call[Session], command: Recuse) -> Reply:
         raise Refusal(Text("Voting opens {opens}.", opens=When(poll.opens_at)), buttons=(declare,))
     must_be_open(poll, call.at)
     if poll.place is None:
+        aside = alternates.non_voter(tx, poll.id, call.person.id) if call.person.id else None
+        if aside is None:
+            declare = button(poll, Text("Declare interest"), "member declare")
+            raise not_allowed(Text("You have no vote in this poll, so you cannot give it up."), declare)
+        if aside.off != OffReason.AWAY:
+            raise Refusal(STEPPED_ASIDE)
+    if not command.sure:  # There is one window for an interest in a poll.
+        given = {"text": command.reason, "poll": f"{KEY_MARK}{poll.key}", "recuse": "yes"}
+        raise WindowNeeded("member declare", given)
+    if poll.place is None:
         poll = return_own_place(call, poll)
     place = poll.place
-    if place is None and call.person.id and alternates.non_voter(tx, poll.id, call.person.id):
-        raise Refusal(STEPPED_ASIDE)
     if place is None:
-        declare = button(poll, Text("Declare interest"), "member declare")
-        raise not_allowed(Text("You have no vote in this poll, so you cannot give it up."), declare)
+        raise Refusal(STEPPED_ASIDE)
     stand_in = alternates.for_seat(tx, poll, place.seat_id, call.at) if poll.part_of is None else None
     before = rolls.of_seat(tx, poll.id, place.seat_id)
     assert before is not None, "a seat on the roll"
