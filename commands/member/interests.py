@@ -14,7 +14,7 @@ from bot.boundary import Form, Input, Reply
 from bot.commands import Need
 from bot.feature import Call
 from bot.parse.tokenizer import PART
-from bot.parse.values import KEY_MARK
+from bot.parse.values import uses_keys
 from bot.people import Role
 from bot.ready import press_button
 from bot.record.chain import Canonical
@@ -72,7 +72,9 @@ def declare(call: Call[Session], command: Declare) -> Reply:
     if poll is None or not (command.recuse or _has_vote(call, poll)):
         return _save(call, text, poll)
     if command.recuse is None:
-        raise WindowNeeded(Declare.path, {"text": text, "poll": f"{KEY_MARK}{poll.key}"})
+        raise WindowNeeded(
+            Declare.path, {"text": text, "poll": poll.key if uses_keys(call.request) else poll.short}
+        )
     if not command.recuse and poll.is_graded:
         raise malformed("recuse", _NO_GRADE)
     if not command.recuse:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from bot.boundary import Reply
 from bot.feature import Call
-from bot.parse.values import KEY_MARK
+from bot.parse.values import uses_keys
 from bot.record.chain import Canonical
 from bot.refusals import Refusal, WindowNeeded, not_allowed
 from bot.text import Text, When
@@ -41,7 +41,11 @@ def recuse(call: Call[Session], command: Recuse) -> Reply:
         if aside.off != OffReason.AWAY:
             raise Refusal(STEPPED_ASIDE)
     if not command.sure:  # There is one window for an interest in a poll.
-        given = {"text": command.reason, "poll": f"{KEY_MARK}{poll.key}", "recuse": "yes"}
+        given = {
+            "text": command.reason,
+            "poll": poll.key if uses_keys(call.request) else poll.short,
+            "recuse": "yes",
+        }
         raise WindowNeeded("member declare", given)
     if poll.place is None:
         poll = return_own_place(call, poll)
