@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from bot.charters import Charter
 from bot.text import Arg, Bold, Plural, Quoted, Text, Words, listing, our_text, verbatim
 from bot.text.columns import FIRST_WIDE
+from bot.text.seat_words import capital
 from bot.text.translated import composed
 
 
@@ -31,6 +32,16 @@ def and_who_facilitates(before: Words, names: Sequence[str]) -> Words:
 def rules_name(charter: Charter) -> Text:
     """The name of the rules of a group, in each language."""
     return our_text(charter.title)
+
+
+def appeal_body(name: str) -> Words:
+    """Who decides an appeal, at the beginning of a sentence. Rules that name nobody leave it to the group."""
+    return verbatim(capital(name)) if name else Text("A neutral facilitator")
+
+
+def supporters(count: int, needs: int) -> Words:
+    """How far an appeal has come that needs support."""
+    return Text("{count} of {needs} supporters.", count=count, needs=needs)
 
 
 def of_group(elsewhere: str, need: Words) -> Words:

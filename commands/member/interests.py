@@ -25,7 +25,6 @@ from commands.member.commands import Declare
 from storage import news, outbox
 from storage.groups import interests
 from storage.polls import alternates
-from storage.polls.alternates import OffReason
 from storage.polls.polls import Poll
 from storage.record import append
 from storage.session import Session
@@ -58,10 +57,8 @@ def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
 
 def _has_vote(call: Call[Session], poll: Poll) -> bool:
     """Also somebody who is away: they can take their place back from a substitute."""
-    if poll.state != "open" or call.at >= poll.closes_at or call.person.id is None:
-        return False
-    aside = None if poll.place else alternates.non_voter(call.tx, poll.id, call.person.id)
-    return poll.place is not None or (aside is not None and aside.off == OffReason.AWAY)
+    is_open = poll.state == "open" and call.at < poll.closes_at
+    return is_open and (poll.place is not None or alternates.has_substitute(call.tx, poll, call.person.id))
 
 
 def declare(call: Call[Session], command: Declare) -> Reply:

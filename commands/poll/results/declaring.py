@@ -5,13 +5,14 @@ from __future__ import annotations
 from bot.frozen import frozen
 from bot.people import Role, Seat
 from bot.text import Text, Words
+from commands.poll.asking.validate import are_usual
 from commands.poll.managing import why_not_neutral
 from commands.poll.results import result_json
+from commands.poll.rules.declared import meaning
 from commands.poll.rules.draws import to_declare
 from commands.poll.rules.methods import OBJECT, Method
 from commands.poll.rules.terms import read_rules
 from commands.poll.rules.verdict import Case
-from commands.poll.values import State
 from storage.groups import seats
 from storage.groups.seats import MemberSeat
 from storage.polls import ballots, objections
@@ -66,11 +67,6 @@ def evidence(tx: Session, poll: PollBase) -> Evidence:
     )
 
 
-def has_passed(poll: PollBase) -> bool:
-    """By its votes. What was cancelled never has, whatever was voted."""
-    return poll.state == State.CLOSED and bool(poll.result) and result_json.read(poll.result).passed
-
-
 def winning_answers(poll: PollBase) -> tuple[str, ...]:
     """The answers that won; empty where the poll has none."""
     winners = result_json.read(poll.result).winners
@@ -92,6 +88,17 @@ def tied_answers(poll: PollBase) -> tuple[str, ...]:
     verdict = result_json.read(poll.result).verdict
     tied = verdict.answers if verdict.case is Case.TIE else ()
     return tuple(poll.options[int(pick[1:]) - 1] for pick, _ in tied if pick.startswith("#"))
+
+
+def meanings(poll: PollBase, outcome: str) -> tuple[str, ...]:
+    """What an outcome can mean, where its word leaves that open: "adopted", "not adopted", or one of the answers."""
+    adopts, answers = meaning(outcome), () if are_usual(poll.options) else poll.options
+    if adopts is False or outcome in tied_answers(poll):
+        return ()
+    if answers:
+        return answers if adopts else (*answers, "not adopted")
+    # People hum for yes, and for no: their agreement may be either.
+    return () if adopts and poll.method != Method.HUM else ("adopted", "not adopted")
 
 
 def why_not_declarer(tx: Session, poll: PollBase, seat: MemberSeat | Seat) -> Words | None:

@@ -11,14 +11,14 @@ from dataclasses import replace
 
 from commands.poll.results import result_json
 from commands.poll.results.declaring import declarers, tied_answers
-from commands.poll.rules.declared import DecisionState, Step
 from commands.poll.rules.methods import Method
 from commands.poll.rules.results import Result
 from commands.poll.rules.secrecy import without_small_numbers
 from commands.poll.values import Outcome, State, Visibility, is_over
 from commands.poll.views import declared, result, wholes
 from storage.polls import comments, contests, over, polls, signatures
-from storage.polls.decisions import Decision
+from storage.polls.contests import Step
+from storage.polls.decisions import Decision, DecisionState
 from storage.polls.over import Over
 from storage.polls.polls import PollBase
 from storage.session import Session
@@ -66,7 +66,7 @@ def _before_replacement(tx: Session, row: Over, *, public: bool) -> Outcome:
         able = [] if poll.part else declarers(tx, poll)  # A report would ask that for each of its parts.
         tie = result.by_votes(poll, counted).text if tied_answers(poll) else None
         outcome = declared.waits(able[0].name if len(able) == 1 else "", due_at, tie)
-    elif poll.parts and (poll.method != Method.SCORE or (decision is not None and decision.is_declared)):
+    elif poll.parts and (not poll.is_graded or (decision is not None and decision.is_declared)):
         outcome = _of_whole(tx, row, public=public)
     elif decision is not None and decision.is_declared:
         outcome = _as_declared(tx, decision)

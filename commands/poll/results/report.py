@@ -6,7 +6,6 @@ from bot.blocks import Block
 from bot.feature import Call
 from commands.poll.results.outcome import outcomes_of_parts
 from commands.poll.rules.grades import Grade, grade
-from commands.poll.rules.methods import Method
 from commands.poll.values import Details, State
 from commands.poll.views import grades, report
 from commands.poll.views import parts as views
@@ -30,7 +29,7 @@ def on_parts(call: Call[Session], details: Details) -> tuple[Block, ...]:
         )
         for part in polls.parts(tx, whole.id, call.person.id)
     ]
-    is_graded = whole.method == Method.SCORE and whole.state == State.CLOSED
+    is_graded = whole.is_graded and whole.state == State.CLOSED
     table = _grades(call, whole) if is_graded else report.table(reports)
     return *table, *report.each_part(reports, details.outcome)
 

@@ -33,13 +33,12 @@ def recuse(call: Call[Session], command: Recuse) -> Reply:
         declare = button(poll, Text("Declare interest"), "member declare")
         raise Refusal(Text("Voting opens {opens}.", opens=When(poll.opens_at)), buttons=(declare,))
     must_be_open(poll, call.at)
-    if poll.place is None:
+    if poll.place is None and not alternates.has_substitute(tx, poll, call.person.id):
         aside = alternates.non_voter(tx, poll.id, call.person.id) if call.person.id else None
-        if aside is None:
-            declare = button(poll, Text("Declare interest"), "member declare")
-            raise not_allowed(Text("You have no vote in this poll, so you cannot give it up."), declare)
-        if aside.off != OffReason.AWAY:
+        if aside is not None and aside.off == OffReason.RECUSED:
             raise Refusal(STEPPED_ASIDE)
+        declare = button(poll, Text("Declare interest"), "member declare")
+        raise not_allowed(Text("You have no vote in this poll, so you cannot give it up."), declare)
     if not command.sure:  # There is one window for an interest in a poll.
         given = {
             "text": command.reason,
