@@ -5,12 +5,12 @@ from __future__ import annotations
 from bot.frozen import frozen
 from bot.people import Role, Seat
 from bot.text import Text, Words
-from commands.poll.asking.validate import are_usual
 from commands.poll.managing import why_not_neutral
 from commands.poll.results import result_json
 from commands.poll.rules.declared import meaning
 from commands.poll.rules.draws import to_declare
 from commands.poll.rules.methods import OBJECT, Method
+from commands.poll.rules.options import are_usual
 from commands.poll.rules.terms import read_rules
 from commands.poll.rules.verdict import Case
 from storage.groups import seats

@@ -21,6 +21,8 @@ def upgrade() -> None:
     index_what_is_open()
     parts_without_rolls()
     votes_for_what_was_read()
+    true_minutes()
+    usual_number_of_votes()
 
 
 def confirmed_signatures() -> None:
@@ -98,6 +100,8 @@ def index_what_is_open() -> None:
     op.create_index("ix_absence_end", "absence", ["seat_id", "until"])
     op.drop_index("ix_outbox_address", "outbox")
     op.create_index("ix_outbox_address", "outbox", ["address", "state"])
+    op.drop_index("ix_seat_person_id", "seat")
+    op.create_index("ix_seat_person", "seat", ["person_id", "group_id"])
     op.create_index("ix_poll_group_end", "poll", ["group_id", "ended_at"])
     op.create_index("ix_turn_group_state", "turn", ["group_id", "state"])
     op.create_index("ix_decision_review", "decision", ["group_id", "review_at"])
@@ -185,3 +189,24 @@ def parts_without_rolls() -> None:
         WHERE NOT EXISTS (SELECT 1 FROM ballot WHERE poll_id = whole.id AND seat_id = vote.seat_id)
         GROUP BY whole.id, whole.version, vote.seat_id
     """)
+
+
+def true_minutes() -> None:
+    """On whose word somebody was there, what the public reads of minutes, points of order, and kept meetings."""
+    for name, column, kind, default in (
+        ("presence", "said_by", sa.Integer(), sa.text("0")),
+        ("approved_minutes", "for_others", sa.String(), sa.text("''")),
+        ("speech", "is_order", sa.Boolean(), sa.false()),
+        ("speech", "about", sa.String(), sa.text("''")),
+        ("meeting", "is_kept", sa.Boolean(), sa.false()),
+    ):
+        with op.batch_alter_table(name) as table:
+            table.add_column(sa.Column(column, kind, server_default=default, nullable=False))
+        with op.batch_alter_table(name) as table:
+            table.alter_column(column, server_default=None)
+
+
+def usual_number_of_votes() -> None:
+    """Three after three days was what all groups had, and it grew with them. Now it would mean three."""
+    old, new = "1/2, or 3 after 3 days", "1/2, or the usual number after 3 days"
+    op.execute(sa.text("UPDATE charter SET rules = replace(rules, :old, :new)").bindparams(old=old, new=new))
