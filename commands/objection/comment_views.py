@@ -15,7 +15,7 @@ from bot.text import Bold, Link, Plural, Text, Words
 from bot.text.phrases import labelled, lines, marked, said, who
 from commands.objection.commands import Kind, Opinion, Resolution, State
 from commands.objection.views import says
-from commands.poll.api import ask_members, author, poll_button
+from commands.poll.api.voting import ask_members, author, poll_button
 from storage.polls.comments import HiddenComments, WaitingText
 from storage.polls.objections import Objection
 from storage.polls.polls import Poll
@@ -124,6 +124,8 @@ def to_resolve(comment: Objection) -> Need:
     wrote = Text("You wrote on “{question}”: {text}", question=comment.question, text=said(comment.text))
     text = lines(labelled(word, said(comment.answer)), asks, wrote)
     push = Text("Your comment has an answer: {question}", question=comment.question)
+    if comment.unconfirmed:
+        text = lines(Text("This came by e-mail in your name. If it is not yours, withdraw it."), text)
     return Need(text, says(comment), names=True, key=comment.key, push=push)
 
 

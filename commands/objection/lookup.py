@@ -18,7 +18,7 @@ from bot.text import Text, Words
 from commands.objection import comment_views, effects, guards, nameless, offered, views
 from commands.objection import comments as comment_lists
 from commands.objection.commands import LIVE, Kind, Resolution, Show, State
-from commands.poll.api import own_number
+from commands.poll.api.voting import author, guests
 from storage import record
 from storage.db.normalize import matching
 from storage.groups import seats
@@ -52,7 +52,7 @@ def _against(call: Call[Session], typed: str) -> Objection | None:
     """One's own against this poll, or the only one that is open: comments come after objections. Raises Refusal
     where it may be any of several."""
     number, part = part_of(typed, "p")
-    me, poll = own_number(call), polls.by_number(call.tx, call.group.id, number, None, part)
+    me, poll = guests.own_number(call), polls.by_number(call.tx, call.group.id, number, None, part)
     raised = _raised(call.tx, poll) if poll else []
     matches = [each for each in raised if each.state in LIVE]
     matches = [each for each in matches if each.raised_by == me] or matches
@@ -191,7 +191,7 @@ def coming(context: ReportContext[Session]) -> Iterable[Item]:
     unanswered = objections.unanswered(context.tx, context.group.id)
     for _, against in groupby(unanswered, key=lambda each: each.poll_id):
         first, *others = against
-        names = [each.name for each in (first, *others)]
+        names = [author(each) for each in (first, *others)]
         yield Item(first.closes_at, views.unanswered(first.question, names), urgent=True)
 
 

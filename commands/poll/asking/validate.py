@@ -9,10 +9,10 @@ from dataclasses import replace
 from datetime import datetime, timedelta
 from fractions import Fraction
 from typing import Any
-from urllib.parse import urlsplit
 
 from bot.feature import Call
 from bot.frozen import frozen
+from bot.parse.links import bad_link, is_link
 from bot.refusals import Fault, Refusal, Why, in_the_past, malformed
 from bot.text import At, Code, Plural, Text, Words, listing
 from bot.text.catalog import translate
@@ -284,19 +284,6 @@ def _bad_options(bad: BadOptions) -> Words:
             return Text("These answers read alike: {labels}. Change one of them.", labels=labels)
         case OptionsFault.MISLEADING:
             return Text("These answers look like numbers or lists: {labels}. Use other words.", labels=labels)
-
-
-def is_link(link: str) -> bool:
-    """Whether it is an address on the web that everybody can open."""
-    try:
-        parts = urlsplit(link)
-    except ValueError:
-        return False
-    return parts.scheme in ("http", "https") and bool(parts.hostname) and not any(map(str.isspace, link))
-
-
-def bad_link() -> Text:
-    return Text("A link starts with {secure} or {plain}.", secure=Code("https://"), plain=Code("http://"))
 
 
 def _visibility(method: Method, usual: str, *, secret: bool | None) -> Visibility:

@@ -10,7 +10,7 @@ from commands.poll.results import result_json
 from commands.poll.rules.declared import meaning
 from commands.poll.rules.draws import to_declare
 from commands.poll.rules.methods import OBJECT, Method
-from commands.poll.rules.options import are_usual
+from commands.poll.rules.options import own_answers
 from commands.poll.rules.terms import read_rules
 from commands.poll.rules.verdict import Case
 from storage.groups import seats
@@ -92,7 +92,7 @@ def tied_answers(poll: PollBase) -> tuple[str, ...]:
 
 def meanings(poll: PollBase, outcome: str) -> tuple[str, ...]:
     """What an outcome can mean, where its word leaves that open: "adopted", "not adopted", or one of the answers."""
-    adopts, answers = meaning(outcome), () if are_usual(poll.options) else poll.options
+    adopts, answers = meaning(outcome), own_answers(poll.options)
     if adopts is False or outcome in tied_answers(poll):
         return ()
     if answers:

@@ -269,6 +269,11 @@ NO_WORDS: Final = answers(
 _USUAL: Final = {"yes": one_of("yes"), "no": one_of("no"), "abstain": one_of("abstain, abstention")}
 
 
+def own_answers(options: tuple[str, ...]) -> tuple[str, ...]:
+    """Those that a poll brought itself; empty where it asks yes or no."""
+    return () if are_usual(options) else options
+
+
 def are_usual(options: tuple[str, ...]) -> bool:
     """`"Shall we meet?" yes, no` asks what is asked anyway."""
     labels = {fold(option) for option in options}

@@ -23,6 +23,7 @@ def upgrade() -> None:
     votes_for_what_was_read()
     true_minutes()
     usual_number_of_votes()
+    whose_email_it_is()
 
 
 def confirmed_signatures() -> None:
@@ -210,3 +211,32 @@ def usual_number_of_votes() -> None:
     """Three after three days was what all groups had, and it grew with them. Now it would mean three."""
     old, new = "1/2, or 3 after 3 days", "1/2, or the usual number after 3 days"
     op.execute(sa.text("UPDATE charter SET rules = replace(rules, :old, :new)").bindparams(old=old, new=new))
+
+
+def whose_email_it_is() -> None:
+    # Older e-mails have no digest, so no answer to them is a vote: strangers could work out their marks.
+    op.add_column("letter", sa.Column("digest", sa.String(), server_default="", nullable=False))
+    op.create_table(
+        "letter_answer",
+        *(sa.Column(name, sa.String(), nullable=False) for name in ("key", "account", "replies_to", "reply")),
+        sa.Column("at", UtcDateTime(), nullable=False),
+        sa.PrimaryKeyConstraint("key", name=op.f("pk_letter_answer")),
+    )
+    op.create_index(op.f("ix_letter_answer_account"), "letter_answer", ["account"])
+    op.create_index(op.f("ix_letter_answer_at"), "letter_answer", ["at"])
+    op.create_table(
+        "new_addresses",
+        sa.Column("kind", sa.String(), nullable=False),
+        sa.Column("day", sa.String(), nullable=False),
+        sa.Column("sent", sa.Integer(), nullable=False),
+        sa.PrimaryKeyConstraint("kind", name=op.f("pk_new_addresses")),
+    )
+    with op.batch_alter_table("objection", table_kwargs={"sqlite_autoincrement": True}) as table:
+        table.add_column(sa.Column("unconfirmed", sa.Boolean(), server_default=sa.false(), nullable=False))
+        table.drop_constraint(op.f("uq_objection_poll_id_raised_by_kind"), type_="unique")
+    op.execute("UPDATE objection SET unconfirmed = TRUE WHERE heard_at <> ''")
+    op.create_index("ix_objection_poll_id", "objection", ["poll_id", "raised_by"])
+    own, confirmed = ["poll_id", "raised_by", "kind"], sa.text("NOT unconfirmed")
+    op.create_index(
+        "ix_objection_own", "objection", own, unique=True, sqlite_where=confirmed, postgresql_where=confirmed
+    )
