@@ -8,7 +8,7 @@ from bot.text import Text, Words
 from commands.poll.asking.changes import put_off
 from commands.poll.comments import guests
 from commands.poll.details import rules_of
-from commands.poll.managing import why_not_neutral
+from commands.poll.results.declaring import why_not_neutral
 from commands.poll.rules.ballots import choices
 from commands.poll.rules.methods import NO, OBJECT, Method
 from commands.poll.rules.options import own_answers
