@@ -202,7 +202,9 @@ class OnDiscord(Scene):
         await self.town.starts(looks_every=3600)
         self.town.discord.checks = False  # Other tests do, and it takes longer than all the rest.
         roles = ((payloads.GUILD, "@everyone"), (NGO, ROLE[1:]))
-        self.town.discord.guild["roles"] = [payloads.role(number, name) for number, name in roles]
+        self.town.discord.guild["roles"] = [
+            {"id": number, "name": name, "permissions": "0"} for number, name in roles
+        ]
         await self.town.discord.until(lambda: bool(self.app.engine.presence.lookouts))
         return self
 
@@ -237,5 +239,7 @@ class OnDiscord(Scene):
 
     async def votes(self, name: str, number: int) -> str:
         posts = (each for each in self.town.discord.messages.values() if each["channel_id"] == payloads.HOME)
-        card = next(each for each in posts if f"Question {number}?" in text_of(each) and " voted" in text_of(each))
+        card = next(
+            each for each in posts if f"Question {number}?" in text_of(each) and " voted" in text_of(each)
+        )
         return await self._does(name, lambda who: who.presses("Yes", card))

@@ -1,5 +1,5 @@
-"""Whoever comes and goes, gets or loses a role, with whichever account, and whether we hear of it or not: all places say
-the same of each person, and what a simple model says. For more histories: `HISTORIES=100 pytest …`."""
+"""Whoever comes and goes, gets or loses a role, with whichever account, and whether we hear of it or not: all places
+say the same of each person, and what a simple model says. For more histories: `HISTORIES=100 pytest …`."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ import os
 import re
 from collections import Counter
 from dataclasses import dataclass, field
-from random import Random
+from random import Random  # noqa: TID251 - with a seed
 
 import pytest
 
@@ -22,8 +22,12 @@ __all__ = ["rig", "slack", "town"]
 
 HISTORIES = int(os.environ.get("HISTORIES", "2"))
 STEPS = 18
-ACCOUNTS = {"ana": "ana", "ben": "ben", "bee": "ben", "cleo": "cleo", "dan": "dan", "dee": "dan", "eve": "eve", "fay": "fay"}  # fmt: skip
-"""And whose each is. Ana founds the group. Ben and Cleo join. Dan and Eve come by the role. Fay has it, and is silent."""
+ACCOUNTS = {name: name for name in ("ana", "ben", "cleo", "dan", "eve", "finn")} | {
+    "bee": "ben",
+    "dee": "dan",
+}
+"""And whose each is. Ana founds the group. Ben and Cleo join. Dan and Eve come by the role. Finn has it, and
+is silent."""
 KINDS = Counter(here=4, role=4, vote=5, poll=2, leave=1, join=1, away=1, kicked=1)
 
 
@@ -38,7 +42,7 @@ class Poll:
 @dataclass
 class Model:
     here: set[str] = field(default_factory=lambda: set(ACCOUNTS))
-    holders: set[str] = field(default_factory=lambda: {"ana", "dan", "eve", "fay"})
+    holders: set[str] = field(default_factory=lambda: {"ana", "dan", "eve", "finn"})
     """Both are accounts. All others are people."""
     members: set[str] = field(default_factory=lambda: {"ana", "ben", "cleo", "dan", "eve"})
     by_role: set[str] = field(default_factory=lambda: {"dan", "eve"})
@@ -53,7 +57,11 @@ class Model:
         return any(ACCOUNTS[each] == person for each in self.holders)
 
     def is_present(self, person: str) -> bool:
-        return person in self.members and self.is_here(person) and (person not in self.by_role or self.has_role(person))
+        return (
+            person in self.members
+            and self.is_here(person)
+            and (person not in self.by_role or self.has_role(person))
+        )
 
     @property
     def unmet(self) -> int:
@@ -91,18 +99,22 @@ class History:
             self.put(name)
         assert "4 people can vote." in await scene.says("ana", f"group create Tea stakeholders:{ROLE}")
         await scene.says("ana", "group set joining:open")
-        await scene.says("ana", 'poll "Question 1?" closes:"in 1 hour"')  # Once it has closed, rolls are fixed.
+        await scene.says(
+            "ana", 'poll "Question 1?" closes:"in 1 hour"'
+        )  # Once it has closed, rolls are fixed.
         await scene.passes(seconds=20)
         for name in ("ben", "cleo"):
             await scene.says(name, "member join ngo")
         for name in ("dan", "eve"):
             await scene.votes(name, 1)
         for second in ("bee", "dee"):
-            code = re.findall(r"\w{4}-\w{4}-\w{4}", await scene.says(ACCOUNTS[second], "member link", private=True))[0]
+            code = re.findall(
+                r"\w{4}-\w{4}-\w{4}", await scene.says(ACCOUNTS[second], "member link", private=True)
+            )[0]
             await scene.says(second, f"member link {code}", private=True)
             await scene.agrees(second, "Join them")
         if scene.lists_roles:
-            self.model.comes_by_role("fay")
+            self.model.comes_by_role("finn")
         await scene.passes(hours=2)
 
     async def step(self) -> None:
@@ -158,7 +170,10 @@ class History:
             ways += ["event"] * 2
         is_back = not was_present and model.is_present(person) and name in model.here
         has_lost_role = was_present and not model.is_present(person) and what == "role"
-        if model.polls and ((is_back and (what == "here" or not scene.lists_roles)) or (has_lost_role and not scene.lists_roles)):
+        if model.polls and (
+            (is_back and (what == "here" or not scene.lists_roles))
+            or (has_lost_role and not scene.lists_roles)
+        ):
             ways += ["press"] * 4
         way = self.chance.choice(ways)
         self.steps[-1] += f" ({way})"
@@ -170,17 +185,26 @@ class History:
             await scene.tell(name, what)
         else:
             await (scene.starts_again() if way == "start" else scene.passes(days=1))
+        if person not in model.members:  # They were counted again.
+            for poll in model.polls.values():
+                poll.free = min(poll.free, model.unmet)
 
     async def vote(self, name: str, *, private: bool) -> None:
         model, person = self.model, ACCOUNTS[name]
         if not model.polls:
             return
         number = self.chance.choice(list(model.polls))
-        said = await (self.scene.says(name, f"vote P-{number} yes", private=True) if private else self.scene.votes(name, number))
+        said = await (
+            self.scene.says(name, f"vote P-{number} yes", private=True)
+            if private
+            else self.scene.votes(name, number)
+        )
         if person not in model.members and model.has_role(person):
             model.comes_by_role(person)
         can_vote = model.is_present(person) and person in model.polls[number].roll
-        self.check(bool(re.search("You voted yes|already yes", said)) is can_vote, f"{name} on P-{number}: {said}")
+        self.check(
+            bool(re.search("You voted yes|already yes", said)) is can_vote, f"{name} on P-{number}: {said}"
+        )
         if can_vote:
             model.polls[number].voted.add(person)
 
@@ -195,6 +219,7 @@ class History:
     async def compare(self) -> None:
         scene, model = self.scene, self.model
         listed = (await scene.says("ana", "member list")).casefold()
+        listed = re.sub(r"\w+", lambda word: ACCOUNTS.get(word[0], word[0]), listed)  # As they joined last.
         for name, person in ACCOUNTS.items():
             is_member, is_here = person in model.members, model.is_here(person)
             self.check(bool(re.search(rf"\b{person}\b", listed)) is is_member, f"{person}: {listed}")
@@ -204,13 +229,19 @@ class History:
             inbox = await scene.says(name, "inbox", private=True)
             for number, poll in model.polls.items():
                 waits = f"Question {number}?" in inbox
-                self.check(waits is (person in model.awaited(poll)) or (person in model.away and not waits), f"{name}: {inbox}")
+                self.check(
+                    waits is (person in model.awaited(poll)) or (person in model.away and not waits),
+                    f"{name}: {inbox}",
+                )
         for number, poll in model.polls.items():
-            missing = len(model.awaited(poll) - model.away) + min(poll.free, model.unmet)
+            missing = len(model.awaited(poll) - model.away) + poll.free
             said = await scene.says("ana", f"poll close P-{number} sure:yes")
             # It also closes where the missing votes change nothing.
             waits_for = re.search(r"(\d+) (person has|people have) not voted yet", said)
-            self.check(int(waits_for[1]) == missing if waits_for else bool(poll.voted) or not missing, f"{missing}: {said}")
+            self.check(
+                int(waits_for[1]) == missing if waits_for else bool(poll.voted) or not missing,
+                f"{missing}: {said}",
+            )
 
 
 async def play(scene: Scene, seed: int) -> None:

@@ -31,14 +31,13 @@ from commands.poll.details import MOST_OPEN, details_of, roll_as_json, roll_of, 
 from commands.poll.managing import add_entry
 from commands.poll.rules.methods import Method
 from commands.poll.rules.part_lists import PartText
-from commands.poll.rules.terms import RollSize, Rules, roll_total
+from commands.poll.rules.terms import RollSize, Rules, places_as_json, roll_total
 from commands.poll.rules.turnout import awaits_invited
 from commands.poll.values import CARD, REMIND_BEFORE, REMINDER, TELL_BEFORE, State, Visibility
 from commands.poll.views import card
 from commands.poll.views import everybody as everybody_views
 from commands.poll.views.words import button
 from commands.poll.voting.eligibility import add_substitutes
-from commands.poll.voting.role_counts import places_as_json
 from commands.poll.voting.turnout import enough_from, with_turnout
 from storage import news, outbox
 from storage.db import numbers

@@ -11,6 +11,7 @@ from bot.place_events import MemberGone
 from commands.poll.details import open_polls, roll_as_json, roll_of
 from commands.poll.managing import add_entry
 from commands.poll.rules.terms import Rules, read_rules, roll_total, votes_needed, with_member, without_member
+from commands.poll.voting import awaited
 from storage.groups import seats
 from storage.polls import alternates, participation, polls, rolls
 from storage.polls.alternates import OffReason
@@ -35,6 +36,7 @@ def member_gone(call: Call[Session], event: MemberGone) -> None:
             polls.change(tx, poll.id, roll=roll_as_json(roll))
         seq = add_entry(call, poll, "poll.gone", None, {"participant": number})
         alternates.take_off(tx, poll.id, seat_id, OffReason.LEFT if counts else OffReason.GONE, seq)
+        awaited.tell_asker_when_complete(call, poll)
 
 
 def member_back(call: Call[Session], number: int) -> None:

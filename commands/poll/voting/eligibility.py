@@ -12,10 +12,18 @@ from bot.record.chain import Canonical
 from bot.text import Plural, Words
 from commands.poll.details import open_polls, roll_as_json, roll_of
 from commands.poll.managing import add_entry
-from commands.poll.rules.terms import RollSize, with_arrival, with_substitute, without_member
+from commands.poll.rules.terms import (
+    RollSize,
+    kept_places,
+    places_as_json,
+    with_arrival,
+    with_substitute,
+    without_member,
+)
 from commands.poll.rules.turnout import awaits_invited
+from commands.poll.voting import awaited
 from commands.poll.voting.departures import member_back
-from commands.poll.voting.role_counts import kept_places, places_as_json, with_unmet
+from commands.poll.voting.role_counts import with_unmet
 from commands.poll.voting.turnout import asked_at, with_turnout
 from storage import news
 from storage.groups import groups, links, marks, seats
@@ -60,6 +68,8 @@ def members_changed(call: Call[Session], event: MembersChanged) -> Words | None:
     if call.group.stage is Stage.FORMING or event.by_role:
         _admit(call, event)
     returned = return_places(call, call.group.id)
+    for poll in () if event.by_role else open_polls(call.tx, call.group.id):  # They may be away now.
+        awaited.tell_asker_when_complete(call, poll)
     own = sum(each.person_id == call.person.id for each in returned)
     if not own:
         return None
@@ -157,7 +167,7 @@ def _admit(call: Call[Session], event: MembersChanged) -> None:
         and not erased_accounts.among(tx, links.of_participant(tx, group.id, number))
     ]
     for poll in running:
-        time, places, admitted = (poll.opens_at, poll.closes_at), kept_places(poll), []
+        time, places, admitted = (poll.opens_at, poll.closes_at), kept_places(poll.marks), []
         now = {size.stakeholder: size for size in roll_of(poll)}
         for seat in new:
             is_counted = event.by_role and places[seat.stakeholder] > 0

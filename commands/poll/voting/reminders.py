@@ -20,10 +20,11 @@ from commands.poll.rules.terms import roll_total
 from commands.poll.values import CARD, REMINDER, State, Visibility
 from commands.poll.views import answers
 from commands.poll.views import reminder as views
+from commands.poll.voting import awaited
 from storage import news, outbox
 from storage.groups import groups, links, people
 from storage.news import Notice
-from storage.polls import objections, participation, polls
+from storage.polls import objections, polls
 from storage.polls.polls import Poll
 from storage.session import Session
 
@@ -42,7 +43,7 @@ def may_nudge(call: Call[Session], poll: Poll) -> None:
     must_manage(call, poll)
     if poll.reminded_at is not None and _was_just_reminded(poll, call.at):
         raise Refusal(answers.reminded_before(poll.reminded_at, poll.reminded_at + PAUSE))
-    if participation.is_complete(tx, poll.id) if poll.missing is None else not poll.missing:
+    if awaited.is_complete(tx, poll, call.at):
         raise Refusal(Text("Everybody has voted."))
 
 
@@ -84,7 +85,7 @@ def tell(call: Call[Session], command: Tell) -> Reply:
     closes."""
     poll, tx = command.poll, call.tx
     if poll.state == State.OPEN:
-        missing = participation.missing(tx, poll.id)
+        missing = awaited.persons(tx, poll, call.at)
         news.note_all(tx, Notice(missing, poll.closes_at, day_before=True), call.at)
     return Reply(())
 
@@ -146,7 +147,7 @@ def _not_yet(context: MessageContext[Session], poll: Poll) -> list[AccountRef]:
         )  # Who is missing could be that person.
     ):
         return []
-    missing = participation.missing(tx, poll.id)
+    missing = awaited.persons(tx, poll, context.at)
     if len(missing) > NAMED:
         return []
     accounts = [account for person_id in missing for account in links.accounts(tx, person_id)]

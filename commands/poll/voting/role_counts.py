@@ -6,7 +6,6 @@ left, all who had the role are on the roll.
 
 from __future__ import annotations
 
-import json
 from collections import Counter
 from collections.abc import Mapping
 from dataclasses import replace
@@ -18,12 +17,12 @@ from bot.place_events import RolesCounted, StakeholderChosen
 from bot.record.chain import Canonical
 from commands.poll.details import open_polls, roll_as_json, roll_of
 from commands.poll.managing import add_entry
-from commands.poll.rules.terms import RollSize, with_member, without_member
+from commands.poll.rules.terms import RollSize, kept_places, places_as_json, with_member, without_member
 from commands.poll.values import CARD
+from commands.poll.voting import awaited
 from storage import outbox
 from storage.groups import marks
 from storage.polls import polls, rolls, speakers
-from storage.polls.polls import Poll
 from storage.session import Session
 
 RECOUNTED: Final = timedelta(minutes=10)
@@ -41,31 +40,23 @@ def with_unmet(roll: tuple[RollSize, ...], unmet: Mapping[str, int]) -> tuple[Ro
     )
 
 
-def kept_places(poll: Poll) -> Counter[str]:
-    """How many places are still free, by stakeholder group."""
-    return Counter(json.loads(poll.marks or "{}"))
-
-
-def places_as_json(places: Mapping[str, int]) -> str:
-    """For `poll.marks`."""
-    free = {stakeholder: count for stakeholder, count in places.items() if count > 0}
-    return json.dumps(free, ensure_ascii=False) if free else ""
-
-
 def roles_counted(call: Call[Session], event: RolesCounted) -> None:
-    """A poll opens with the last count. The one that was asked for then corrects it."""
+    """A poll opens with the last count, and the one that was asked for then corrects it. Later counts only take places
+    away: nobody waits for people who lost the role. The quorum stays."""
     tx = call.tx
-    for poll in open_polls(tx, call.group.id):
-        if poll.asks_everybody or not max(event.last_at, call.at - RECOUNTED) < poll.opens_at:
-            continue
-        places = Counter(marks.unmet(tx, call.group.id))
-        more = places.copy()
-        more.subtract(kept_places(poll))
-        if any(more.values()):
+    running = [poll for poll in open_polls(tx, call.group.id) if not poll.asks_everybody]
+    unmet = Counter(marks.unmet(tx, call.group.id) if running else {})
+    for poll in running:
+        kept = kept_places(poll.marks)
+        if kept != unmet and max(event.last_at, call.at - RECOUNTED) < poll.opens_at:
+            more = {stakeholder: unmet[stakeholder] - kept[stakeholder] for stakeholder in kept | unmet}
             polls.change(
-                tx, poll.id, roll=roll_as_json(with_unmet(roll_of(poll), more)), marks=places_as_json(places)
+                tx, poll.id, roll=roll_as_json(with_unmet(roll_of(poll), more)), marks=places_as_json(unmet)
             )
             outbox.refresh_cards(tx, CARD, poll.key)
+        elif kept - unmet:
+            polls.change(tx, poll.id, marks=places_as_json(kept & unmet))
+            awaited.tell_asker_when_complete(call, poll)
 
 
 def stakeholder_chosen(call: Call[Session], event: StakeholderChosen) -> None:
@@ -79,7 +70,7 @@ def stakeholder_chosen(call: Call[Session], event: StakeholderChosen) -> None:
         speakers.move(tx, poll.id, event.participant, stakeholder)
         roll, places = (
             without_member(roll_of(poll), place.stakeholder, available=place.available),
-            kept_places(poll),
+            kept_places(poll.marks),
         )
         if places[stakeholder] > marks.unmet(tx, poll.group_id).get(stakeholder, 0):
             places[stakeholder] -= 1
@@ -88,8 +79,3 @@ def stakeholder_chosen(call: Call[Session], event: StakeholderChosen) -> None:
         polls.change(tx, poll.id, roll=roll_as_json(roll), marks=places_as_json(places))
         new: dict[str, Canonical] = {"participant": event.participant, "stakeholder": stakeholder}
         add_entry(call, poll, "poll.spoke", None, new)
-
-
-def how_many_unmet(tx: Session, poll: Poll) -> int:
-    """How many can still vote and have not pressed anything yet. Nobody waits for those who lost the role meanwhile."""
-    return (kept_places(poll) & Counter(marks.unmet(tx, poll.group_id))).total() if poll.marks else 0

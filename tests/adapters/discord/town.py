@@ -74,7 +74,7 @@ class Town:
     app: App | None = None
     task: asyncio.Task[None] | None = None
 
-    async def starts(self, patience: float = PATIENCE) -> None:
+    async def starts(self, patience: float = PATIENCE, looks_every: float = 0.1) -> None:
         """With little `patience` answers come later, as on a busy machine. Discord itself would wait for 3 seconds."""
         given: dict[str, Any] = {
             "DISCORD_TOKEN": self.discord.token,
@@ -83,7 +83,7 @@ class Town:
         }
         settings = Settings(**given)
         platform: DiscordPlatform[Any] = DiscordPlatform(
-            settings, commands(), self.clock, patience=patience, pauses=(0.05, 1.0), looks=(0.1, 0.0)
+            settings, commands(), self.clock, patience=patience, pauses=(0.05, 1.0), looks=(looks_every, 0.0)
         )
         self.app = build(
             f"sqlite:///{self.folder / 'town.db'}",
