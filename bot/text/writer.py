@@ -273,16 +273,20 @@ def with_names(line: str, language: str) -> str:
 
 
 def spelt(at: datetime, reader: Reader) -> str:
-    """A moment spelt out, on the reader's clock, with the place of the zone: "Tuesday 1 December 2026,
-    15:00 Paris". In the hour that autumn repeats, the offset tells which of the two it is."""
+    """A moment spelt out, on the reader's clock: "Tuesday 1 December 2026, 15:00 in Paris"."""
+    local = on_clock(at, reader)[0]
+    text = Text("{day}, {time}", day=catalog.day(local, reader.language), time=f"{local:%H:%M}")
+    return _with_place(write(text, reader, _PLAIN), at, reader)
+
+
+def _with_place(moment: str, at: datetime, reader: Reader) -> str:
+    """In the hour that autumn repeats, the offset tells which of the two it is."""
     local, zone = on_clock(at, reader)
-    zone = city(zone, reader)
-    if local.utcoffset() != local.replace(fold=1 - local.fold).utcoffset():
-        zone = f"{zone} (UTC{local.isoformat()[-6:]})"
-    text = Text(
-        "{day}, {time} {zone}", day=catalog.day(local, reader.language), time=f"{local:%H:%M}", zone=zone
-    )
-    return write(text, reader, _PLAIN)
+    if zone.startswith("UTC"):
+        return f"{moment} {zone}"
+    text = write(Text("{moment} in {place}", moment=moment, place=City(zone)), reader, _PLAIN)
+    is_repeated = local.utcoffset() != local.replace(fold=1 - local.fold).utcoffset()
+    return f"{text} (UTC{local.isoformat()[-6:]})" if is_repeated else text
 
 
 def short(date: ShortDate, reader: Reader) -> str:
@@ -301,12 +305,7 @@ def short(date: ShortDate, reader: Reader) -> str:
 def placed(date: ShortDate, reader: Reader) -> str:
     """With the place whose clock it is, outside chats and in notifications: "Tue 15 Dec, 18:00 in Accra"."""
     text = short(date, reader)
-    if isinstance(date, Due | Day):
-        return text
-    zone = on_clock(date.at, reader)[1]
-    if zone == "UTC":
-        return f"{text} UTC"
-    return write(Text("{moment} in {place}", moment=text, place=City(zone)), reader, _PLAIN)
+    return text if isinstance(date, Due | Day) else _with_place(text, date.at, reader)
 
 
 def city(zone: str, reader: Reader) -> str:

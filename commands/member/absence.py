@@ -85,7 +85,7 @@ def _in_all_groups(call: Call[Session], say: Callable[[Call[Session]], Reply]) -
     steps: set[Button | None] = set()
     for there in groups.contexts_of(call.tx, call.account, call.person.id):
         try:
-            reply = say(call.within(there))
+            reply = say(replace(call.within(there), reader=call.reader))  # By one clock.
         except Refusal as refusal:
             refused = refusal
             continue

@@ -61,7 +61,7 @@ def of(value: Arg, reader: Reader = ENGLISH) -> str:
         (Fraction(4000, 2), "2,000", "2\u202f000"),
         (Code("/poll show P-12"), "/poll show P-12", "/poll show P-12"),
         (AccountRef("console", "", "ana"), "@ana", "@ana"),
-        (AT, "Tuesday 1 December 2026, 14:00 UTC", "mardi 1er décembre 2026 à 15:00 Paris"),
+        (AT, "Tuesday 1 December 2026, 14:00 UTC", "mardi 1er décembre 2026, 15:00 (Paris)"),
         (Date(AT), "Tuesday 1 December 2026", "mardi 1er décembre 2026"),
         # The day is the reader's: an hour before midnight in UTC it is tomorrow in Paris.
         (Date(AT.replace(hour=23)), "Tuesday 1 December 2026", "mercredi 2 décembre 2026"),
@@ -154,8 +154,8 @@ def test_a_short_date_has_its_year_where_nobody_knows_the_present_one() -> None:
 @pytest.mark.parametrize(
     ("zone", "at", "shown"),
     [
-        ("Europe/Paris", AT, "Tuesday 1 December 2026, 15:00 Paris"),
-        ("America/New_York", AT, "Tuesday 1 December 2026, 09:00 New York"),
+        ("Europe/Paris", AT, "Tuesday 1 December 2026, 15:00 in Paris"),
+        ("America/New_York", AT, "Tuesday 1 December 2026, 09:00 in New York"),
         ("Asia/Kathmandu", AT, "Tuesday 1 December 2026, 19:45 Kathmandu"),
         ("+02:00", AT, "Tuesday 1 December 2026, 16:00 UTC+02:00"),
         ("-09:30", AT, "Tuesday 1 December 2026, 04:30 UTC-09:30"),
@@ -163,17 +163,17 @@ def test_a_short_date_has_its_year_where_nobody_knows_the_present_one() -> None:
         (
             "Europe/Paris",
             datetime(2026, 10, 25, 0, 30, tzinfo=UTC),
-            "Sunday 25 October 2026, 02:30 Paris (UTC+02:00)",
+            "Sunday 25 October 2026, 02:30 in Paris (UTC+02:00)",
         ),
         (
             "Europe/Paris",
             datetime(2026, 10, 25, 1, 30, tzinfo=UTC),
-            "Sunday 25 October 2026, 02:30 Paris (UTC+01:00)",
+            "Sunday 25 October 2026, 02:30 in Paris (UTC+01:00)",
         ),
         (
             "Europe/Paris",
             datetime(2026, 10, 25, 2, 30, tzinfo=UTC),
-            "Sunday 25 October 2026, 03:30 Paris",
+            "Sunday 25 October 2026, 03:30 in Paris",
         ),
         ("UTC", AT.astimezone(timezone(timedelta(hours=-5))), "Tuesday 1 December 2026, 14:00 UTC"),
     ],
