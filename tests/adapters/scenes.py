@@ -198,13 +198,13 @@ class OnDiscord(Scene):
     last: Any = None
 
     async def open(self) -> OnDiscord:
-        await self.town.stops()
-        await self.town.starts(looks_every=3600)
         self.town.discord.checks = False  # Other tests do, and it takes longer than all the rest.
         roles = ((payloads.GUILD, "@everyone"), (NGO, ROLE[1:]))
         self.town.discord.guild["roles"] = [
             {"id": number, "name": name, "permissions": "0"} for number, name in roles
         ]
+        await self.town.stops()
+        await self.town.starts(looks_every=3600)
         await self.town.discord.until(lambda: bool(self.app.engine.presence.lookouts))
         return self
 

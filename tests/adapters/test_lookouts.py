@@ -184,3 +184,19 @@ async def test_a_role_that_was_deleted_unheard_costs_no_member_and_a_rate_limit_
     discord.requests.clear()
     assert "You voted yes." in await scene.says("ben", "vote P-1 yes", private=True)
     assert sum("/guilds/" in each.path for each in discord.requests) == 1, "one request comes first"
+
+
+async def test_many_are_asked_for_by_their_ids_and_who_is_missing_once_more(town: Town) -> None:
+    scene, discord = await OnDiscord(town).open(), town.discord
+    await tea(scene, by_role=True)
+    for number in range(20):
+        scene.put("z" * (number + 4), here=True, role=True)
+        await scene.votes("z" * (number + 4), 1)
+    scene.put("ben", here=True, role=False)
+    scene.put("eve", here=False, role=False)
+    discord.requests.clear()
+    await scene.passes(days=1)
+    assert sum("/members/" in each.path for each in discord.requests) == 1
+    inbox = await scene.says("ana", "inbox")
+    assert "1 member lost their role: Ben." in inbox
+    assert "1 member left the channel: Eve." in inbox

@@ -156,7 +156,7 @@ def test_a_short_date_has_its_year_where_nobody_knows_the_present_one() -> None:
     [
         ("Europe/Paris", AT, "Tuesday 1 December 2026, 15:00 in Paris"),
         ("America/New_York", AT, "Tuesday 1 December 2026, 09:00 in New York"),
-        ("Asia/Kathmandu", AT, "Tuesday 1 December 2026, 19:45 Kathmandu"),
+        ("Asia/Kathmandu", AT, "Tuesday 1 December 2026, 19:45 in Kathmandu"),
         ("+02:00", AT, "Tuesday 1 December 2026, 16:00 UTC+02:00"),
         ("-09:30", AT, "Tuesday 1 December 2026, 04:30 UTC-09:30"),
         # The clock shows this hour twice in Paris; the offset says which one it is.
