@@ -92,6 +92,21 @@ def signed(poll: Poll, organisation: str, *, is_confirmed: bool) -> tuple[Block,
     return Paragraph(words.sentences(text, again)), *unconfirmed, Buttons((back,))
 
 
+def unsigned(organisation: str, undo: Sequence[Button]) -> tuple[Block, ...]:
+    text = Text("You no longer sign this letter.")
+    if organisation:
+        text = Text("You no longer sign this letter for {organisation}.", organisation=Bold(organisation))
+    return Paragraph(text), Buttons(tuple(undo))
+
+
+def replaced(organisation: str, undo: Sequence[Button]) -> tuple[Block, ...]:
+    """Everybody signs once. `organisation`: for whom they had signed."""
+    text = Text("This replaces your signature with your own name.")
+    if organisation:
+        text = Text("This replaces your signature for {organisation}.", organisation=Bold(organisation))
+    return Paragraph(text), Buttons(tuple(undo))
+
+
 def to_sign_again(poll: Poll, organisation: str, changed: Sequence[Words], *, counts: bool) -> Need:
     """Who does not answer is no longer listed, unless their signature `counts` for the new text."""
     text = Text("{word} {question}", word=Bold(Text("The letter changed:")), question=poll.question)

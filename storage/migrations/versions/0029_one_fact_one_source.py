@@ -24,6 +24,7 @@ def upgrade() -> None:
     true_minutes()
     usual_number_of_votes()
     whose_email_it_is()
+    change_notices()
 
 
 def confirmed_signatures() -> None:
@@ -240,3 +241,20 @@ def whose_email_it_is() -> None:
     op.create_index(
         "ix_objection_own", "objection", own, unique=True, sqlite_where=confirmed, postgresql_where=confirmed
     )
+
+
+def change_notices() -> None:
+    op.create_table(
+        "change_notice",
+        sa.Column("person_id", sa.Integer(), nullable=False),
+        sa.Column("thing", sa.String(), nullable=False),
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("seq", sa.Integer(), nullable=False),
+        sa.Column("title", sa.String(), nullable=False),
+        sa.Column("is_undone", sa.Boolean(), nullable=False),
+        sa.Column("at", UtcDateTime(), nullable=False),
+        sa.ForeignKeyConstraint(["person_id"], ["person.id"], name=op.f("fk_change_notice_person_id_person")),
+        sa.PrimaryKeyConstraint("person_id", "thing", name=op.f("pk_change_notice")),
+    )
+    op.create_index(op.f("ix_change_notice_group_id"), "change_notice", ["group_id"])
+    op.create_index(op.f("ix_change_notice_thing"), "change_notice", ["thing"])
