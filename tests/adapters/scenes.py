@@ -100,6 +100,7 @@ class OnConsole(Scene):
 
     @property
     def app(self) -> App:
+        assert isinstance(self.world.app, App)
         return self.world.app
 
     def put(self, name: str, *, here: bool, role: bool) -> None:

@@ -10,7 +10,7 @@ from tests.adapters.discord.town import Town
 from tests.adapters.scenes import NGO, ROLE, OnDiscord, OnSlack, Scene
 from tests.adapters.slack.conftest import rig, slack
 from tests.adapters.slack.loopback import Fault, Loopback, Message
-from tests.adapters.slack.people import user_group
+from tests.adapters.slack.people import CHANNEL, user_group
 from tests.adapters.slack.rig import Rig
 
 __all__ = ["rig", "slack", "town"]
@@ -112,6 +112,10 @@ async def test_who_left_a_public_channel_stays(slack: Loopback, rig: Rig) -> Non
     await scene.passes(days=1)
     assert "You voted yes." in await scene.says("eve", "vote P-1 yes", private=True)
     assert not slack.called("conversations.members")
+    for private, is_gone in (({CHANNEL}, True), (set(), False)):
+        slack.private = private
+        await scene.passes(days=1)
+        assert ("Eve (left the channel)" in await scene.says("ana", "member list")) is is_gone
 
 
 async def test_user_groups_count_everybody_once_and_bring_nobody_back_unasked(

@@ -3,7 +3,9 @@ who moderates the channel could remove votes."""
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from fractions import Fraction
+from itertools import product
 from typing import Final
 
 from bot.feature import Call
@@ -39,18 +41,19 @@ def member_gone(call: Call[Session], event: MemberGone) -> None:
         awaited.tell_asker_when_complete(call, poll)
 
 
-def member_back(call: Call[Session], number: int) -> None:
-    """They can vote again, or change their vote."""
-    tx, seat = call.tx, seats.by_number(call.tx, call.group.id, number)
-    if seat is None or not seat.is_present:
-        return
-    for poll in open_polls(tx, call.group.id):
+def members_back(call: Call[Session], numbers: Sequence[int]) -> None:
+    """Those of them who were gone can vote again, or change their vote."""
+    tx = call.tx
+    for poll, number in product(open_polls(tx, call.group.id), numbers):
         gone = alternates.gone(tx, poll.id, number)
-        place = rolls.by_number(tx, poll.id, number)
-        if gone is None or place is None:
+        seat = seats.by_number(tx, call.group.id, number) if gone else None
+        if gone is None or seat is None or not seat.is_present:
             continue
+        place, now = rolls.by_number(tx, poll.id, number), polls.by_key(tx, poll.group_id, poll.key)
+        assert place is not None, "who is gone stays on the roll"
+        assert now is not None, "a poll is never deleted"
         if gone.off == OffReason.GONE:
-            roll = with_member(roll_of(poll), place.stakeholder, available=place.available)
+            roll = with_member(roll_of(now), place.stakeholder, available=place.available)
             polls.change(tx, poll.id, roll=roll_as_json(roll))
         alternates.let_vote(tx, poll.id, gone.seat_id)
         add_entry(call, poll, "poll.back", None, {"participant": number})

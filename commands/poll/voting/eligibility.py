@@ -22,7 +22,7 @@ from commands.poll.rules.terms import (
 )
 from commands.poll.rules.turnout import awaits_invited
 from commands.poll.voting import awaited
-from commands.poll.voting.departures import member_back
+from commands.poll.voting.departures import members_back
 from commands.poll.voting.role_counts import with_unmet
 from commands.poll.voting.turnout import asked_at, with_turnout
 from storage import news
@@ -63,8 +63,7 @@ def add_substitutes(call: Call[Session], poll: Poll, roll: tuple[RollSize, ...])
 def members_changed(call: Call[Session], event: MembersChanged) -> Words | None:
     """People who join a new group can vote in the polls that are open. People who are back vote for themselves
     again."""
-    for number in event.participants:
-        member_back(call, number)
+    members_back(call, event.participants)
     if call.group.stage is Stage.FORMING or event.by_role:
         _admit(call, event)
     returned = return_places(call, call.group.id)
