@@ -71,10 +71,10 @@ class Minutes:
         return Text("{n} of {m} came.", n=came, m=max(came, self.members))
 
     def _in_short(self) -> Words:
-        decisions, actions = len(self._results(Result.DECISION)), len(self._results(Result.ACTION))
         counts = (
-            Plural("{n} decision", "{n} decisions", n=decisions),
-            Plural("{n} action", "{n} actions", n=actions),
+            Plural("{n} decision", "{n} decisions", n=len(self._results(Result.DECISION))),
+            Plural("{n} proposal", "{n} proposals", n=len(self._results(Result.PROPOSAL))),
+            Plural("{n} action", "{n} actions", n=len(self._results(Result.ACTION))),
         )
         brought = [each for each in counts if each.n]
         return (
@@ -155,7 +155,7 @@ class Minutes:
             return views.title(self.meeting, self.group), Text("Did not take place.")
         return self.approved or (
             self.title(),
-            *_section(Text("Decisions"), self._results(Result.DECISION)),
+            *_section(Text("Decisions"), [*self._results(Result.DECISION), *self._results(Result.PROPOSAL)]),
             *_section(Text("Actions"), self._results(Result.ACTION)),
             *self._topics(),
             *_section(Text("Also during that time"), self._below(ELSEWHERE)),

@@ -18,7 +18,7 @@ from commands.decision.rules import (
     split_outcome,
     why_excluded,
 )
-from commands.poll.api import Evidence
+from commands.poll.api.results import Evidence
 
 GNSO = (
     "full consensus", "consensus", "strong support but significant opposition", "divergence", "minority view",

@@ -8,20 +8,19 @@ from contextlib import suppress
 from dataclasses import replace
 from datetime import datetime, timedelta
 from fractions import Fraction
-from typing import Any, Final
-from urllib.parse import urlsplit
+from typing import Any
 
 from bot.feature import Call
 from bot.frozen import frozen
+from bot.parse.links import bad_link, is_link
 from bot.refusals import Fault, Refusal, Why, in_the_past, malformed
 from bot.text import At, Code, Plural, Text, Words, listing
 from bot.text.catalog import translate
-from bot.text.vocabulary import one_of
 from commands.poll.asking import charter_limits, method_options
 from commands.poll.asking.charter_limits import Bounds
 from commands.poll.commands import Open
 from commands.poll.rules.methods import STEPS, Method, Secrecy
-from commands.poll.rules.options import BadOptions, OptionsFault, check_options
+from commands.poll.rules.options import BadOptions, OptionsFault, are_usual, check_options
 from commands.poll.rules.part_lists import LONGEST_TEXT, BadParts, PartsFault, PartText, read_parts
 from commands.poll.rules.part_lists import MOST as MOST_PARTS
 from commands.poll.rules.secrecy import FEW
@@ -30,7 +29,6 @@ from commands.poll.rules.terms import RollSize, Rules, roll_total
 from commands.poll.rules.thresholds import BadFraction, Threshold
 from commands.poll.values import Reasons, State, Visibility
 from commands.poll.voting.eligibility import roll_now
-from storage.db.normalize import folded
 from storage.polls.polls import Asked, Poll, to_everybody
 from storage.session import Session
 
@@ -227,18 +225,6 @@ def _usual(bounds: Bounds, options: tuple[str, ...], *, decides: bool) -> Method
     return usual or (Method.CHOICE if options else Method.VOTE)
 
 
-def are_usual(options: tuple[str, ...]) -> bool:
-    """`"Shall we meet?" yes, no` asks what is asked anyway."""
-    labels = {folded(option) for option in options}
-    meant = {answer for label in labels for answer, known in _USUAL.items() if label in known}
-    return {"yes", "no"} <= meant and all(
-        any(label in known for known in _USUAL.values()) for label in labels
-    )
-
-
-_USUAL: Final = {"yes": one_of("yes"), "no": one_of("no"), "abstain": one_of("abstain, abstention")}
-
-
 def _wrong_times(at: datetime, opens_at: datetime, closes_at: datetime) -> Iterator[Fault]:
     if opens_at < at:
         yield Fault("opens", Text("{time} has passed. Leave it out to open now.", time=At(opens_at)))
@@ -298,19 +284,6 @@ def _bad_options(bad: BadOptions) -> Words:
             return Text("These answers read alike: {labels}. Change one of them.", labels=labels)
         case OptionsFault.MISLEADING:
             return Text("These answers look like numbers or lists: {labels}. Use other words.", labels=labels)
-
-
-def is_link(link: str) -> bool:
-    """Whether it is an address on the web that everybody can open."""
-    try:
-        parts = urlsplit(link)
-    except ValueError:
-        return False
-    return parts.scheme in ("http", "https") and bool(parts.hostname) and not any(map(str.isspace, link))
-
-
-def bad_link() -> Text:
-    return Text("A link starts with {secure} or {plain}.", secure=Code("https://"), plain=Code("http://"))
 
 
 def _visibility(method: Method, usual: str, *, secret: bool | None) -> Visibility:

@@ -1,1 +1,1 @@
-"""Letters that people and organisations sign."""
+"""Open letters, which everybody can sign. Answers to our e-mails are another feature: `commands/letter`."""
