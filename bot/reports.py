@@ -81,6 +81,8 @@ class Result(StrEnum):
     """What a meeting brings, for the count on its card."""
 
     DECISION = "decision"
+    PROPOSAL = "proposal"
+    """The meeting agreed on it, and those who were absent can still object."""
     ACTION = "action"
 
 

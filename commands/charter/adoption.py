@@ -24,7 +24,7 @@ from commands.charter.commands import Propose, SetTurnout
 from commands.charter.handlers import ADOPTED, PURPOSE, how_many_vote, needed_now
 from commands.charter.library import presets
 from commands.charter.rules import Override, overridden, read_overrides
-from commands.poll import api
+from commands.poll.api import asking
 from storage import outbox, record
 from storage.groups import groups
 from storage.polls import charters, polls, rolls
@@ -75,7 +75,7 @@ def _change(call: Call[Session], command: Propose, confirm: Button, undoing: tup
     if wanted.preset == charter.preset and wanted.terms.turnout != charter.terms.turnout:
         text = Text("{said} {sentence}", said=text, sentence=how_many_vote(call, wanted) or "")
     question, kind = write(text, group.reader, PlainMarkup()), KIND if KIND in charter.kinds else ""
-    short = api.open_binding_poll(call, question, overrides, kind, purpose=PURPOSE, subject=key)
+    short = asking.open_binding_poll(call, question, overrides, kind, purpose=PURPOSE, subject=key)
     charters.propose(tx, key, group.id, wanted.preset, overrides, rules, call.seat.number, call.at)
     record.append(
         tx, group.id, "charter.proposed", call.at, by=call.seat.number, subject=short,
@@ -152,7 +152,7 @@ def _adopt(
 
 def _wanted(call: Call[Session], command: Propose) -> Charter:
     """The charter with its overrides. Raises Refusal where it cannot be adopted here."""
-    wanted = overridden(command.preset, command.overrides, api.canonical, api.loosened)
+    wanted = overridden(command.preset, command.overrides, asking.canonical, asking.loosened)
     for kind in ("", *wanted.kinds):
         _check_rules(call, wanted, kind)
     seated = {
@@ -175,14 +175,14 @@ def _check_rules(call: Call[Session], wanted: Charter, kind: str) -> None:
     """Raises Refusal where no poll of this kind is possible: its method has no such rules, or cannot be secret."""
     terms = wanted.of(kind)
     ruled = terms.ruled(terms.methods[0])
-    if missing := api.lacks(ruled):
+    if missing := asking.lacks(ruled):
         raise Refusal(views.unfit(terms.methods[0], missing))
-    if terms.visibility == "secret" and not api.can_be_secret(ruled):
+    if terms.visibility == "secret" and not asking.can_be_secret(ruled):
         raise Refusal(
             Text(
                 "Under these rules no poll could be secret, as {visibility} asks: {rules} Leave it out, or"
                 " choose another method.",
                 visibility=Code(f"{kind}.visibility=secret" if kind else "visibility=secret"),
-                rules=api.explain(ruled),
+                rules=asking.explain(ruled),
             )
         )

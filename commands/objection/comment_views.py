@@ -15,7 +15,7 @@ from bot.text import Bold, Link, Plural, Text, Words
 from bot.text.phrases import labelled, lines, marked, said, who
 from commands.objection.commands import Kind, Opinion, Resolution, State
 from commands.objection.views import says
-from commands.poll.api import ask_members, author, poll_button
+from commands.poll.api.voting import ask_members, author, poll_button
 from storage.polls.comments import HiddenComments, WaitingText
 from storage.polls.objections import Objection
 from storage.polls.polls import Poll

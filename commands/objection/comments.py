@@ -20,7 +20,7 @@ from bot.text.phrases import who
 from commands.objection import comment_views as views
 from commands.objection import guards, offered
 from commands.objection.commands import ORGANISATION, Answer, Hide, Kind, List, State
-from commands.poll import api
+from commands.objection.parts import which_part
 from storage import news, notices, outbox, record
 from storage.news import Notice
 from storage.polls import comments, objections, polls
@@ -58,7 +58,7 @@ def window(call: Call[Session], poll: Poll, form: Form, earlier: Objection | Non
     if poll.asks_everybody:
         asked.insert(0, _opinion(earlier.opinion if earlier else ""))
     if poll.parts:
-        asked.insert(0, replace(api.which_part(call, poll, fields["part"]), required=False))
+        asked.insert(0, replace(which_part(call, poll, fields["part"]), required=False))
     if call.person.id is None and call.request.where.platform == MAILED:
         speaks_for = earlier.organisation if earlier else ""
         asked.insert(0, Field("organisation", Text("Organisation"), value=speaks_for, most=ORGANISATION))

@@ -10,7 +10,7 @@ from bot.blocks import Block, Heading, Paragraph
 from bot.feature import Call
 from bot.text import Bold, Text, Words
 from bot.text.phrases import lines, said
-from commands.poll.api import author
+from commands.poll.api.voting import author
 from storage.polls import comments, polls
 from storage.polls.objections import Objection
 from storage.polls.polls import Poll

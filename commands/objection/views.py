@@ -13,7 +13,7 @@ from bot.people import Group
 from bot.text import Bold, Code, Plural, Text, Usual, Words, listing, verbatim
 from bot.text.phrases import labelled, lines, said, who
 from commands.objection.commands import Kind, Resolution, State
-from commands.poll.api import author, poll_button
+from commands.poll.api.voting import author, poll_button
 from storage.polls.objections import Objection
 from storage.polls.polls import Poll
 

@@ -12,7 +12,8 @@ from bot.refusals import Refusal, malformed, not_found
 from bot.text import Bold, Text
 from bot.text.phrases import of_group
 from commands.poll.commands import Handover
-from commands.poll.managing import add_entry, may_change, why_not_neutral
+from commands.poll.managing import add_entry, may_change
+from commands.poll.results.declaring import why_not_neutral
 from commands.poll.values import State
 from commands.poll.views import conflicts
 from commands.poll.views.words import button

@@ -16,7 +16,7 @@ from typing import Final
 from bot.parse.lists import read_list
 from bot.parse.tokenizer import split_list
 from bot.text.translated import in_all_languages
-from bot.text.vocabulary import answers, pattern
+from bot.text.vocabulary import answers, one_of, pattern
 from commands.poll.rules.methods import ABSTAIN, Form
 
 
@@ -264,3 +264,20 @@ NO_WORDS: Final = answers(
     " i do not agree, opposed, i oppose, reject, rejected, i reject,"
     " thumbsdown, thumbs down",
 )
+
+
+_USUAL: Final = {"yes": one_of("yes"), "no": one_of("no"), "abstain": one_of("abstain, abstention")}
+
+
+def own_answers(options: tuple[str, ...]) -> tuple[str, ...]:
+    """Those that a poll brought itself; empty where it asks yes or no."""
+    return () if are_usual(options) else options
+
+
+def are_usual(options: tuple[str, ...]) -> bool:
+    """`"Shall we meet?" yes, no` asks what is asked anyway."""
+    labels = {fold(option) for option in options}
+    meant = {answer for label in labels for answer, known in _USUAL.items() if label in known}
+    return {"yes", "no"} <= meant and all(
+        any(label in known for known in _USUAL.values()) for label in labels
+    )

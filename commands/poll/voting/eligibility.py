@@ -12,10 +12,18 @@ from bot.record.chain import Canonical
 from bot.text import Plural, Words
 from commands.poll.details import open_polls, roll_as_json, roll_of
 from commands.poll.managing import add_entry
-from commands.poll.rules.terms import RollSize, with_arrival, with_substitute, without_member
+from commands.poll.rules.terms import (
+    RollSize,
+    kept_places,
+    places_as_json,
+    with_arrival,
+    with_substitute,
+    without_member,
+)
 from commands.poll.rules.turnout import awaits_invited
-from commands.poll.voting.departures import member_back
-from commands.poll.voting.role_counts import kept_places, places_as_json, with_unmet
+from commands.poll.voting import awaited
+from commands.poll.voting.departures import members_back
+from commands.poll.voting.role_counts import with_unmet
 from commands.poll.voting.turnout import asked_at, with_turnout
 from storage import news
 from storage.groups import groups, links, marks, seats
@@ -55,11 +63,12 @@ def add_substitutes(call: Call[Session], poll: Poll, roll: tuple[RollSize, ...])
 def members_changed(call: Call[Session], event: MembersChanged) -> Words | None:
     """People who join a new group can vote in the polls that are open. People who are back vote for themselves
     again."""
-    for number in event.participants:
-        member_back(call, number)
+    members_back(call, event.participants)
     if call.group.stage is Stage.FORMING or event.by_role:
         _admit(call, event)
     returned = return_places(call, call.group.id)
+    for poll in () if event.by_role else open_polls(call.tx, call.group.id):  # They may be away now.
+        awaited.tell_asker_when_complete(call, poll)
     own = sum(each.person_id == call.person.id for each in returned)
     if not own:
         return None
@@ -157,7 +166,7 @@ def _admit(call: Call[Session], event: MembersChanged) -> None:
         and not erased_accounts.among(tx, links.of_participant(tx, group.id, number))
     ]
     for poll in running:
-        time, places, admitted = (poll.opens_at, poll.closes_at), kept_places(poll), []
+        time, places, admitted = (poll.opens_at, poll.closes_at), kept_places(poll.marks), []
         now = {size.stakeholder: size for size in roll_of(poll)}
         for seat in new:
             is_counted = event.by_role and places[seat.stakeholder] > 0
@@ -171,9 +180,8 @@ def _admit(call: Call[Session], event: MembersChanged) -> None:
                 places[seat.stakeholder] -= 1
                 continue
             size = now.get(place.stakeholder) or RollSize(place.stakeholder, 0, 0)
-            is_invited = not place.available and bool(seat.invitation)
             now[place.stakeholder] = RollSize(
-                place.stakeholder, size.seats + 1, size.available + place.available, size.invited + is_invited
+                place.stakeholder, size.seats + 1, size.available + place.available
             )
         if not admitted:
             continue
