@@ -11,7 +11,8 @@ from bot.boundary import Reply
 from bot.commands import Need
 from bot.feature import Call
 from bot.people import Role
-from bot.text import Text
+from bot.refusals import Refusal
+from bot.text import Code, Text
 from bot.text.phrases import of_group
 from commands.meeting import running_views as views
 from commands.meeting.attendance import attend
@@ -30,7 +31,11 @@ LEADING: Final = (Next.path, Take.path, Decide.path)
 
 def decide(call: Call[Session], command: Decide) -> Reply:
     """Members who are absent are asked, too. So no room decides over their heads."""
-    meeting = the_running(call, command.meeting)
+    try:
+        meeting = the_running(call, command.meeting)
+    except Refusal as refusal:  # Somebody may have ended it while they wrote.
+        ask = Text("To ask the members all the same: {line}", line=Code(f"/call {command.text}"))
+        raise Refusal(Text("{why} {ask}", why=refusal.text, ask=ask), buttons=refusal.buttons) from refusal
     reply = api.call_agreed(call, command.text, meeting.short, again=command.again)
     attend(call, meeting, call.seat.number)
     return replace(reply, blocks=(*reply.blocks, *chair(call, meeting)))
