@@ -39,7 +39,7 @@ async def test_a_comment_from_outside_reaches_the_chair_and_gets_an_answer(world
         "zoe ⟦guest⟧ comments: Clocks drift\nAnswer from ana: Section 4 says how."
         in (await zoe.says("/object O-1 show")).text
     )
-    assert (await zoe.says("/object O-1 resolved")).text == "Resolved. Thank you."
+    assert (await zoe.says("/object O-1 resolved")).text == "Resolved. Thank you.\nClocks drift\n[1] Undo"
     assert (await ana.says(declares)).ok
 
 

@@ -6,7 +6,7 @@ import asyncio
 import re
 from typing import Any
 
-from adapters.discord.requests import SEND
+from adapters.discord.interaction import SEND
 from tests.adapters.discord import payloads
 from tests.adapters.discord.double import Fault
 from tests.adapters.discord.people import Somebody, buttons, text_of
@@ -31,7 +31,7 @@ async def test_a_group_lives_on_discord(town: Town) -> None:
     assert "Posted:" in opened.text
     card = await town.shows("P-1")
     posted = [each.body for each in town.discord.requests if each.path.endswith("/messages")]
-    assert all(body["allowed_mentions"] == {"parse": [], "users": []} for body in posted)
+    assert all(body["allowed_mentions"] == {"parse": [], "users": [], "roles": []} for body in posted)
     votes = await asyncio.gather(ben.presses("Yes", card), cleo.presses("Yes", card))
     assert all(vote.data["flags"] & 64 for vote in votes)
     await town.shows("2 of 3 voted")
@@ -93,7 +93,8 @@ async def test_what_could_not_be_posted_comes_as_soon_as_we_may_write(town: Town
         await town.settles()
         discord.may = allowed
         if number == 1:
-            await discord.send_event("GUILD_ROLE_UPDATE", {"guild_id": payloads.GUILD, "role": {}})
+            for event in ("CREATE", "UPDATE"):
+                await discord.tells_of_role(event, "5", "Convenor")
         else:
             await ana.uses("inbox")
         await stand(number)
