@@ -15,7 +15,7 @@ from bot.text import At, Bold, Text, Words, verbatim
 from bot.text.phrases import lines
 from bot.text.translated import composed, in_all_languages
 from bot.text.vocabulary import pattern
-from commands.poll import api
+from commands.poll.api import voting
 from storage.polls.polls import Poll
 
 NOT_WHOLE: Final = Text("An answer counts only if my e-mail held the whole text, and asked nothing else.")
@@ -35,7 +35,9 @@ _BEGINS: Final = r"\s*(?:{yes}|{no}|{agree}|{abstain}|ok|okay|[+#-]?[0-9])\b"
 
 def paragraphs(poll: Poll, parts: Sequence[Poll]) -> list[str]:
     """All that a poll says besides its question: background, link, answers and parts."""
-    answers = (_numbered(str(number), each) for number, each in enumerate(api.own_answers(poll), 1))
+    answers = (
+        _numbered(str(number), each) for number, each in enumerate(voting.own_answers(poll.options), 1)
+    )
     of_parts = (
         each
         for part in parts
@@ -60,7 +62,7 @@ def text(poll: Poll, parts: Sequence[Poll], words: int, *, links: bool) -> tuple
     quote = (Quote(verbatim(shown)),) if shown else ()
     if not is_whole:
         return *quote, Paragraph(Text("The whole text is on the page."))
-    choices = api.answers_by_mail(poll)
+    choices = voting.answers_by_mail(poll)
     return (*quote, Small(_hint(poll, choices))) if choices else quote
 
 
@@ -73,7 +75,7 @@ def _cut(whole: str, words: int) -> str:
 def _hint(poll: Poll, choices: Sequence[str]) -> Words:
     if len(choices) > _NAMED:
         return Text("Or answer this e-mail: write the number of your answer in the first line.")
-    *others, last = (api.answer_words(poll, choice) for choice in choices)
+    *others, last = (voting.answer_words(poll, choice) for choice in choices)
     answers = last
     if others:
         before = others[0]
@@ -84,20 +86,20 @@ def _hint(poll: Poll, choices: Sequence[str]) -> Words:
 
 
 def _said(subject: Words, said: Words, label: Words, poll: Poll, path: str, /, **values: str) -> Reply:
-    there = api.poll_button(poll, label, path, **values)
+    there = voting.poll_button(poll, label, path, **values)
     return Reply((Heading(subject), Paragraph(said), Buttons((there,))), Why.INCOMPLETE)
 
 
 def counted(poll: Poll, choice: str, reason: str, coordinator: str) -> Reply:
     """`coordinator`: whom to tell if somebody else wrote it."""
-    vote = api.answer_words(poll, choice)
+    vote = voting.answer_words(poll, choice)
     said = Text("{vote}, {reason}", vote=vote, reason=reason) if reason else vote
     text = Text("Your vote on “{question}” is counted: {vote}.", question=poll.question, vote=Bold(said))
     change = Text("You can change it until {closes}.", closes=At(poll.closes_at))
     if_not = Text("You did not write this? Change it, and tell {name}.", name=coordinator)
     if not coordinator:
         if_not = Text("You did not write this? Change it.")
-    look = api.poll_button(poll, Text("Change vote"), "poll show")
+    look = voting.poll_button(poll, Text("Change vote"), "poll show")
     subject = Text("Counted: {vote}", vote=vote)
     return Reply((Heading(subject), Paragraph(lines(text, change, if_not)), Buttons((look,))))
 
@@ -133,7 +135,7 @@ def was_it_you(poll: Poll, text: str, choice: str, sender: str) -> Reply:
 
 def vote_too(poll: Poll, choice: str) -> Reply:
     """To a member in whose name it stands on a mailing list."""
-    vote = api.answer_words(poll, choice)
+    vote = voting.answer_words(poll, choice)
     said = lines(
         verbatim(poll.question),
         Text("A post in your name says “{vote}” on the list. There it does not count.", vote=vote),
@@ -146,7 +148,7 @@ def vote_too(poll: Poll, choice: str) -> Reply:
 
 def second_vote(poll: Poll, choice: str, reason: str) -> Reply:
     """Whoever has seen the e-mail could write this one. So it changes nothing by itself."""
-    vote = api.answer_words(poll, choice)
+    vote = voting.answer_words(poll, choice)
     said = lines(
         Text("You have voted on “{question}” already. That vote stands.", question=poll.question),
         Text("To change it to {vote}, confirm it on the page.", vote=Bold(vote)),

@@ -21,7 +21,7 @@ from commands.meeting.minutes import turn_of
 from commands.meeting.planning import may_change
 from commands.meeting.running import chair, stands_in, the_running
 from commands.meeting.views import meets
-from commands.poll import api
+from commands.poll.api import asking
 from storage import meetings, record
 from storage.groups import groups, seats
 from storage.session import Session
@@ -36,7 +36,7 @@ def decide(call: Call[Session], command: Decide) -> Reply:
     except Refusal as refusal:  # Somebody may have ended it while they wrote.
         ask = Text("To ask the members all the same: {line}", line=Code(f"/call {command.text}"))
         raise Refusal(Text("{why} {ask}", why=refusal.text, ask=ask), buttons=refusal.buttons) from refusal
-    reply = api.call_agreed(call, command.text, meeting.short, again=command.again)
+    reply = asking.call_agreed(call, command.text, meeting.short, again=command.again)
     attend(call, meeting, call.seat.number)
     return replace(reply, blocks=(*reply.blocks, *chair(call, meeting)))
 
