@@ -10,6 +10,7 @@ import sys
 import time
 from collections import defaultdict
 from collections.abc import Coroutine, Iterator
+from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 from statistics import median, quantiles
@@ -24,6 +25,8 @@ from tests.bench.measure import Measure, Pace, rates
 ROOT = Path(__file__).parents[2]
 ROUNDS, CALLS, WARM = 5, 2000, 500
 """A call takes a fraction of a millisecond: with fewer of them the machine's moods would be measured."""
+LONGEST_START = 120
+"""Seconds. A program that has not connected by then has failed."""
 FLIGHTS = (1, 50)
 STRANGER, MEMBER = payloads.user("700000000000000001", "ana"), payloads.user("700000000000000002", "ben")
 
@@ -90,7 +93,7 @@ async def _measured(results: Results, place: Path, *, bare: bool) -> None:
         stderr=asyncio.subprocess.DEVNULL,
     )  # fmt: skip
     try:
-        await discord.until(lambda: discord.identified > 0, None)
+        await discord.until(lambda: discord.identified > 0, LONGEST_START)
         await asyncio.gather(*(_use(discord, STRANGER, "inbox") for _ in range(WARM)))
         for flight in FLIGHTS:
             await _round(results[flight], discord, flight, STRANGER, process.pid)
@@ -101,7 +104,8 @@ async def _measured(results: Results, place: Path, *, bare: bool) -> None:
             await asyncio.gather(*(_use(discord, MEMBER, "inbox") for _ in range(WARM)))
             await _round(results["member"], discord, FLIGHTS[-1], MEMBER, process.pid)
     finally:
-        process.terminate()
+        with suppress(ProcessLookupError):
+            process.terminate()
         await process.wait()
         await discord.stop()
 
