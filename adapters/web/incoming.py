@@ -27,13 +27,15 @@ _ID: Final = re.compile(r"<([!-;=?A-~]{1,200})@([!-;=?A-~]{1,255})>")
 _CONTAINERS: Final = re.compile(rb"(?im)^content-type:\s*(?:multipart|message)/")
 _AUTOMATIC: Final = ("X-Autoreply", "X-Autorespond", "X-Autoresponder", "X-Vacation", "X-AutoReply-From")
 """Headers that some programs write in place of `Auto-Submitted`."""
-_AWAY_SUBJECT: Final = re.compile(
-    r"(?i)(?:^(?:\[[^\]]*\]\s*)?|[(\[])(?:auto(?:matic|mated)?[ -]?(?:reply|response)|auto:|out of (?:the )?office"
-    r"|on (?:vacation|holiday|leave)|vacation|away from|abwesen|automatische antwort|automatisch antwoord|absence"
-    r"|réponse automatique|respuesta automática|resposta automática|risposta automatica|fuera de la oficina"
-    r"|автоответ|автоматический ответ|رد تلقائي|自动回复|自動返信)"
+_AWAY: Final = (
+    r"auto(?:matic|mated)?[ -]?(?:reply|response)|out of (?:the )?office(?: auto ?reply| reply)?|abwesenheitsnotiz"
+    r"|automatische antwort|automatisch antwoord|réponse automatique|respuesta automática|resposta automática"
+    r"|risposta automatica|fuera de la oficina|автоответ|автоматический ответ|رد تلقائي|自动回复|自動返信"
 )
-"""Before our own subject, or in brackets behind it."""
+_AWAY_SUBJECT: Final = re.compile(
+    rf"(?i)^(?:\[[^\]]*\]\s*)?(?:auto|{_AWAY})\s*(?:[:：]|re:|$)|[(\[](?:{_AWAY})[)\]]"
+)
+"""Before our own subject, or in brackets beside it."""
 _AWAY_TEXT: Final = re.compile(
     r"(?i)(?:I am|I[’']m|I will be) (?:currently |now )?(?:out of (?:the )?office|away|travell?ing"
     r"|on (?:\w+ )?(?:holiday|vacation|leave))|this is an automat|je suis (?:actuellement )?(?:absent|en congé)"
@@ -107,7 +109,7 @@ def read(raw: bytes, us: str) -> Incoming:
         name=_printable(name),
         by_machine=is_automatic or any(name in mail for name in ("List-Id", "Precedence", "Resent-From")),
         is_automatic=is_automatic,
-        seems_away=bool(_AWAY_TEXT.search(text, 0, _AWAY_WITHIN)) and not _GOES_ON.search(text),
+        seems_away=_seems_away(_decoded(str(mail.get("Subject", ""))), text),
         from_list="List-Id" in mail,
         is_report=report,
         sent_to=tuple(islice(_addresses(mail, "List-Post", "To", "Cc"), _NAMED)),
@@ -168,8 +170,12 @@ def _is_automatic(mail: Message) -> bool:
         or "<>" in says("Return-Path")
         or "auto_reply" in says("Precedence")
         or any(name in mail for name in _AUTOMATIC)
-        or _AWAY_SUBJECT.search(_decoded(str(mail.get("Subject", ""))[:1000]))
     )
+
+
+def _seems_away(subject: str, text: str) -> bool:
+    says_so = _AWAY_TEXT.search(text, 0, _AWAY_WITHIN) and not _GOES_ON.search(text)
+    return bool(says_so or _AWAY_SUBJECT.search(subject))
 
 
 def _parts(mail: Message, depth: int = 0) -> Iterator[Message]:

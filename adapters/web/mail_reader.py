@@ -46,10 +46,10 @@ class MailReader:
             async with asyncio.timeout(PATIENCE):
                 line = await self._ask(raw)
         except BaseException:
-            await self.close()  # Its answer would be taken for that to the next e-mail.
+            await self.aclose()  # Its answer would be taken for that to the next e-mail.
             raise
         if not line:
-            await self.close()
+            await self.aclose()
         if not line or (values := json.loads(line)) is None:
             raise Unreadable
         return Incoming(*_tuples(values))
@@ -71,7 +71,7 @@ class MailReader:
         await asks.drain()
         return await answers.readline()
 
-    async def close(self) -> None:
+    async def aclose(self) -> None:
         process, self._process = self._process, None
         if process is not None:
             with suppress(ProcessLookupError):

@@ -58,7 +58,7 @@ async def test_what_cannot_be_told_is_told_next_time(post: Post) -> None:
 
 
 async def test_numbers_for_prometheus(post: Post) -> None:
-    watch = Watch(post.room.engine, post.clock, frozenset({"console"}), None)
+    watch = Watch(post.room.engine, post.clock, frozenset({"console"}), None, set_aside=lambda: 2)
     post.gateway.down = away()
     await post.says("ready")
     await post.after(0)
@@ -68,4 +68,5 @@ async def test_numbers_for_prometheus(post: Post) -> None:
     assert 'convenor_messages{state="parked"} 0.0' in shown
     assert 'convenor_platform_closed{platform="console"} 1.0' in shown
     assert "convenor_oldest_timer_seconds 0.0" in shown
+    assert "convenor_mails_set_aside_total 2.0" in shown
     assert "process_resident_memory_bytes" in shown

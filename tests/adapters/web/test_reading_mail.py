@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from contextlib import aclosing
 from email.message import EmailMessage
 
 import pytest
@@ -74,6 +75,7 @@ def test_a_condition_is_not_taken_for_the_line_above_a_quote() -> None:
         ("Back in May.", {"Precedence": "auto_reply"}, True),
         ("Thank you for your message. I am out of the office until 4 January.", {}, True),
         ("I am on holiday, but the islands are missing.", {}, False),
+        (OWN, {"Subject": "Absence of a quorum (vacation time)"}, False),
         (OWN, {"Subject": "Re: Vote by Tuesday: Out of office rules?", "Precedence": "list"}, False),
     ],
 )
@@ -83,10 +85,12 @@ def test_holiday_replies_without_the_usual_header(text: str, headers: dict[str, 
 
 
 async def test_an_email_that_takes_too_long_ends_only_the_process_that_reads_it() -> None:
-    reader = MailReader(US, seconds=0.05)
-    try:
+    async with aclosing(MailReader(US, seconds=0.03)) as reader:
         with pytest.raises(Unreadable):
-            await reader.read(b"Content-Type: text/html\n\n" + b"<b>" * 80_000)
-        assert (await reader.read(written(OWN))).text == OWN
-    finally:
-        await reader.close()
+            await reader.read(b"Content-Type: text/html\n\n" + b"<b>x" * 65_000)
+        assert (await reader.read(b"Message-ID: <next@home.example>\n")).id == "<next@home.example>"
+
+
+async def test_blank_lines_and_quotes_do_not_take_the_square_of_their_length() -> None:
+    async with aclosing(MailReader(US)) as reader:
+        assert (await reader.read(f"\n{OWN}".encode() + b"\n" * 29_000 + b">\n" * 15_000)).text == OWN
