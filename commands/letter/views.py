@@ -182,9 +182,7 @@ def too_late(poll: Poll, outcome: Words | None) -> Reply:
 
 def only_in_inbox() -> Reply:
     """The e-mail asked several things, or nothing that an answer can do."""
-    said = lines(
-        Text("I cannot tell what your answer is for, and nobody else reads it."), Text("Nothing is counted.")
-    )
+    said = lines(Text("I cannot tell what your answer is for."), Text("Nothing is counted."))
     return Reply((Heading(Text("Please answer on the page")), Paragraph(said), _INBOX))
 
 
