@@ -14,7 +14,7 @@ from bot.text import Code, Day, Plural, Text, Words, listing, verbatim
 from bot.text.phrases import labelled, rules_name
 from commands.charter import labels
 from commands.charter.library import OURS
-from commands.poll import api
+from commands.poll.api import asking
 
 
 def sourced(value: Words, source: str) -> Words:
@@ -98,7 +98,7 @@ def rules(
 
 def _usual(charter: Charter) -> Words:
     """What the usual poll needs to pass."""
-    return api.explain(charter.terms.ruled(charter.terms.methods[0]))
+    return asking.explain(charter.terms.ruled(charter.terms.methods[0]))
 
 
 def how(charter: Charter) -> Words:

@@ -12,8 +12,7 @@ from bot.refusals import Refusal
 from bot.text import Text
 from commands.objection import comments, guards
 from commands.objection.commands import TEXT, Confirm, Kind, State
-from commands.poll import api
-from commands.poll.api import CommentMailed
+from commands.poll.api.voting import CommentMailed, guests
 from storage import news, outbox, record
 from storage.db import numbers
 from storage.polls import objections
@@ -26,10 +25,10 @@ _PARAGRAPHS: Final = 20
 
 def add(call: Call[Session], event: CommentMailed) -> None:
     """What they add while it waits for its answer stands below, if there is room. Raises Refusal."""
-    tx, poll, text = call.tx, event.poll, api.without_links(call, event.text)
+    tx, poll, text = call.tx, event.poll, guests.without_links(call, event.text)
     guards.may_comment_on(call, poll)
-    api.must_be_welcome(call)
-    participant = api.own_number(call)
+    guests.must_be_welcome(call)
+    participant = guests.own_number(call)
     earlier = objections.last_mailed(tx, poll.id, participant) if participant else None
     longer = f"{earlier.text}\n{text}" if earlier and earlier.state == State.OPEN else ""
     facts = {"poll": poll.short, "kind": Kind.COMMENT.value}
@@ -38,7 +37,7 @@ def add(call: Call[Session], event: CommentMailed) -> None:
         objections.reword(tx, earlier.id, seq, "")
     else:
         comments.must_have_room(replace(call, seat_or_none=None), poll)  # No role makes more room for them.
-        participant = participant or api.add_guest(call)
+        participant = participant or guests.add(call)
         number = numbers.next_number(tx, poll.group_id, "objection")
         seq = record.note(
             call, MAILED, record.NewThing(poll.group_id, f"O-{number}"), facts, by=participant, text=text

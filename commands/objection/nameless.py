@@ -11,7 +11,8 @@ from bot.refusals import Refusal
 from bot.text import Text, Words
 from bot.text.writer import PlainMarkup, write
 from commands.objection.commands import LIVE, Accept, Keep, Kind, Raise, Shown, Withdraw
-from commands.poll import api
+from commands.objection.parts import part_named
+from commands.poll.api import results
 from storage import news
 from storage.groups import people, seats
 from storage.polls import objections, rolls
@@ -25,7 +26,7 @@ FEW = 5
 
 def ways(call: Call[Session], poll: Poll) -> tuple[Suggestion, ...]:
     """As whom the caller can be shown. Empty where names belong to the process, or nothing can be kept in secret."""
-    if call.web is None or not call.web.keeps_secrets or not api.can_be_nameless(poll) or poll.place is None:
+    if call.web is None or not call.web.keeps_secrets or not _can_be_nameless(poll) or poll.place is None:
         return ()
     region = _region(call, poll)
     somebody = (Suggestion(Shown.REGION, _from(region)),) if region else ()
@@ -85,8 +86,7 @@ def is_wanted(call: Call[Session], command: Raise) -> bool:
     if command.shown is not Shown.NAME or (poll.parts and not command.part):
         return command.shown is not Shown.NAME
     return (
-        own(call, api.part_named(call, poll, command.part) if poll.parts else poll, call.seat.number)
-        is not None
+        own(call, part_named(call, poll, command.part) if poll.parts else poll, call.seat.number) is not None
     )
 
 
@@ -107,3 +107,8 @@ def must_not_be_named(call: Call[Session], poll: Poll, participant: int) -> None
     earlier = objections.of_person(call.tx, poll.id, participant, Kind.OBJECTION)
     if earlier is not None and earlier.state in LIVE:
         raise Refusal(Text("You object already, with your name."))
+
+
+def _can_be_nameless(poll: Poll) -> bool:
+    """Whether people may object without their name. Where somebody declares the outcome, they have to talk to them."""
+    return poll.visibility != "secret" and not results.leaves_outcome(poll)

@@ -1,0 +1,36 @@
+"""Which part of a poll an objection or a comment is about."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from bot.boundary import Field, Input, Suggestion
+from bot.feature import Call
+from bot.parse.forms import MOST_SUGGESTIONS
+from bot.refusals import malformed
+from bot.text import Text
+from commands.poll.api.voting import part_label
+from storage.polls import polls
+from storage.polls.polls import Poll
+from storage.session import Session
+
+
+def part_named(call: Call[Session], whole: Poll, typed: str) -> Poll:
+    """The part with this number, as the caller sees it. Raises Refusal, which asks for it."""
+    every = polls.parts(call.tx, whole.id, call.person.id)
+    number = typed.strip().casefold().removeprefix(f"{whole.short.casefold()}.")
+    found = next((part for part in every if part.part == number), None)
+    if found is None:
+        wrong = Text("There is no part {part} here.", part=typed)
+        raise malformed("part", wrong if typed else Text("Which part do you mean?"))
+    return found
+
+
+def which_part(call: Call[Session], whole: Poll, field: Field) -> Field:
+    """Asks for one of the parts: in a menu, if that can hold them."""
+    every = polls.parts(call.tx, whole.id)
+    if len(every) >= MOST_SUGGESTIONS:
+        hint = Text("Its number, from {first} to {last}.", first=every[0].part, last=every[-1].part)
+        return replace(field, required=True, hint=hint)
+    offered = tuple(Suggestion(part.part, part_label(part)) for part in every)
+    return replace(field, input=Input.MENU, required=True, choices=offered)

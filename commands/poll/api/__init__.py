@@ -1,0 +1,1 @@
+"""The three doors by which other features use polls: `asking`, `voting` and `results`."""
