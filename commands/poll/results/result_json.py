@@ -25,6 +25,7 @@ def read(text: str) -> Result:
     """The result that `write` wrote, exactly as it was."""
     data = _tuples(json.loads(text))
     verdict = data["verdict"]
+    verdict.pop("parts", None)  # Older results have it.
     return Result(
         **{
             **data,

@@ -2,12 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
 from commands.poll.rules.grades import Grade, best
 from commands.poll.rules.methods import ABSTAIN, Method
-from commands.poll.rules.part_lists import write_numbers
 from commands.poll.rules.results import Line, Result
 from commands.poll.rules.terms import RollSize, roll_total
 from commands.poll.rules.verdict import Case, Verdict
@@ -18,11 +17,10 @@ def sum_up(
     roll: Sequence[RollSize],
     voted: Mapping[str, int],
     parts: Mapping[str, Result],
-    against: Collection[str],
     titles: Sequence[str],
 ) -> Result:
-    """`voted`: how many people of each stakeholder group have voted on any part. `against`: the parts with an open
-    objection. `titles`: of the parts, in their order."""
+    """`voted`: how many people of each stakeholder group have voted on any part. `titles`: of the parts, in their
+    order."""
     results, total = [*parts.values()], roll_total(roll)
     lines = tuple(
         Line(each.stakeholder, each.seats, each.available, voted.get(each.stakeholder, 0)) for each in roll
@@ -41,8 +39,6 @@ def sum_up(
         no=len(results) - passed,
         abstained=0,
         asked=len(results),
-        objections=len(against),
-        parts=write_numbers([number for number in numbers if number in against], numbers),
     )
     if method is Method.SCORE:
         grades = {number: grade_of(result.overall) for number, result in zip(numbers, results, strict=True)}

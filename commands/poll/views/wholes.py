@@ -21,8 +21,9 @@ def by_parts(whole: PollBase, parts: Mapping[str, Outcome]) -> Outcome:
     first, answers = next(iter(parts.values())), [part.adopted for part in parts.values()]
     adopted = None if set(answers) == {None} else True in answers
     is_alike = len(by_word) == 1
+    every = Text("Both parts.") if len(parts) == 2 else Text("All {n} parts.", n=len(parts))
     reason = [
-        Text("All {n} parts.", n=len(parts))
+        every
         if is_alike
         else Text("{word}: {parts}.", word=word, parts=listing(*write_numbers(numbers, [*parts])))
         for word, numbers in by_word.items()
