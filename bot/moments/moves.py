@@ -21,11 +21,11 @@ from bot.text.vocabulary import pattern
 _LETTER: Final = r"[^\W\u3400-\u9fff]"
 """Of a script with blanks between its words."""
 _WAYS: Final = (
-    rf"(?<!{_LETTER})(?:(?P<later>{{later}}|^\+)|(?P<earlier>{{earlier}}|sooner|^-)|(?P<longer>{{longer}})"
+    rf"(?<!{_LETTER})(?:(?P<later>{{later}}|back|^\+)|(?P<earlier>{{earlier}}|sooner|^-)|(?P<longer>{{longer}})"
     rf"|(?P<shorter>{{shorter}}))(?:(?<=[+-])|(?!{_LETTER}))"
 )
 _BEFORE_LENGTH: Final = r"^(?:{by}|{to}|{for}|{of}|{in})(?:\s+|(?<=['’]))"
-_TO: Final = r"^(?:{to}|{for}|{through}|into)(?:\s+|(?=[\u3400-\u9fff]))(?P<new>.+)"
+_TO: Final = r"^(?:{to}|{for}|{through}|into|starts?|begins?)(?:\s+|(?=[\u3400-\u9fff]))(?P<new>.+)"
 _INSTEAD: Final = r"(?P<new>.+?),? ?(?:{instead of}|rather than|{not}) ?(?P<old>.+)"
 _FROM_TO: Final = r"(?:{from}|{of}|{since}) ?(?P<old>.+?) ?(?:{to}|{through}) ?(?P<new>.+)"
 _UNTIL: Final = r"(?:{until}|till?|ends?(?: at)?) (?P<end>.+)"

@@ -546,7 +546,11 @@ class _Line:
                 return []
             return [without_commas(param, items if len(items) > 1 else [word.text for word in left])]
         if "about" in self._spec.command.form and "about" not in self._given:
-            # `meet "Monthly call" thursday 14:00`
+            # `meet "Monthly call" thursday 14:00`, `meet thursday Budget 14:00`
+            if len(left) > 1 and self._placer.add_time(left[-1:]):
+                left = left[:-1]
+            elif len(left) > 1 and self._placer.add_time(left[:1]):
+                left = left[1:]
             self._given["about"] = joined(left)
             self._placer.unsure |= not left[0].quoted or len(left) > 1
             return []

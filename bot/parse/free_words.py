@@ -150,18 +150,18 @@ class WordPlacer:
         return param if param is not None and is_misspelt_date(phrase) else None
 
     def add_time(self, words: Sequence[Word]) -> bool:
-        """Adds an hour to the day that is given already: `tomorrow "call" at 9:00`. Or more times to choose from:
-        `"monday 9:00" "friday 10:00"`. Returns whether it could."""
+        """Adds an hour to the day that is given already, or a day to the hour: `tomorrow "call" at 9:00`. Or more times
+        to choose from: `"monday 9:00" "friday 10:00"`. Returns whether it could."""
         phrase = joined(words)
-        for param in filter(takes_time, self._spec.params):
-            if param.name not in self.given:
-                continue
-            whole = f"{self.given[param.name]} {phrase}"
-            if all(is_text(word) and re.search(r"\d", word.text) for word in words) and not is_hour(phrase):
-                whole = join_list((self.given[param.name], *(word.text for word in words)))
-            elif not lacks_day((read_period(phrase) or Period(phrase)).start):
-                continue
-            if is_value(param, whole):
+        is_hour_only = not phrase.isdecimal() and lacks_day((read_period(phrase) or Period(phrase)).start)
+        for param in (param for param in filter(takes_time, self._spec.params) if param.name in self.given):
+            given = self.given[param.name]
+            whole = f"{given} {phrase}" if is_hour_only else ""
+            if not whole and all(is_text(word) and re.search(r"\d", word.text) for word in words):
+                whole = join_list((given, *(word.text for word in words)))
+            elif not whole and not words[0].quoted and lacks_day(given) and is_misspelt_date(phrase):
+                whole = f"{phrase} {given}"
+            if whole and (is_value(param, whole) or is_misspelt_date(whole)):
                 self.given[param.name] = whole
                 return True
         return False
@@ -219,6 +219,10 @@ class WordPlacer:
         )
         if (place := next(quoted, None)) is not None:
             return place, place + 1  # `host "every 2 weeks" monday`
+        if isinstance(param.kind, Moment) and param.kind.several:  # Its title may be on both sides.
+            found = ((start, start + self.length(param, words[start:])) for start in range(len(words)))
+            start, end = max(found, key=lambda span: span[1] - span[0])
+            return (start, end) if end > start else None
         for start in (0, 1):
             if (start == 0 or self.is_little(words[0])) and (taken := self.length(param, words[start:])):
                 return start, start + taken

@@ -76,6 +76,8 @@ _FIRST: Final = (
     ("poll voters", "voters"),
     ("meeting show", "start meeting, begin meeting, meeting start, meeting begin"),  # It begins by itself.
     ("meeting move longer", "meeting extend, meeting prolong, extend meeting"),
+    ("meeting move earlier", "meeting bring forward, meeting move up"),
+    ("meeting edit", "meeting make it"),
     ("meeting topic", "topic, add topic, agenda add, meeting add topic"),
     ("meeting topic remove", "remove topic, agenda remove, meeting remove topic, meeting delete topic"),
     ("meeting next", "next speaker, meeting next speaker"),
@@ -150,6 +152,8 @@ OUR_GROUP: Final = one_of("the this our group")
 """What says nothing behind `leave` and `join`."""
 BEFORE_IDS: Final = one_of("on in for to of about a the my poll vote action")
 """Words before a short id: `vote yes on poll P-1`."""
+POLITE: Final = one_of("sorry please pls thanks oops unfortunately")
+"""They change nothing."""
 LITTLE_WORDS: Final = one_of("a an the my our me all")
 """Words between a verb and its thing."""
 _OURS: Final = {word: ours for ours, words in _FIRST for word in words.split(", ")}

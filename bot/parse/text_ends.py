@@ -8,6 +8,7 @@ from typing import Final
 
 from bot.commands import Choice, Flag, Length, Line, Lines, Moment, Parsed
 from bot.moments.checks import ABOUT, BOUNDS, OF, UNTIL, is_clear, is_date, is_rhythm, is_time
+from bot.moments.lengths import minutes_in
 from bot.parse.free_words import LONGEST_CHOICE, WordPlacer
 from bot.parse.spec import Param
 from bot.parse.synonyms import LITTLE_WORDS
@@ -240,9 +241,10 @@ class TextTrimmer(WordPlacer):
             parted = words[start - 1].text[-1:] in ".!?,"
             if param is None or (takes_people(param) and not parted):
                 continue
-            if parted or (
-                isinstance(param.kind, Length) and words[start - 1].text.casefold() not in _JOINS | OF
-            ):
+            is_length = isinstance(param.kind, Length) and words[start - 1].text.casefold() not in _JOINS | OF
+            if isinstance(param.kind, Length) and (minutes_in(phrase) or 0) > param.kind.most:
+                return 0  # `Plan for 2 days`
+            if parted or is_length:
                 self.given[param.name] = "yes" if isinstance(param.kind, Flag) else phrase
                 return start
             self.unsure = True

@@ -8,11 +8,12 @@ from typing import Final
 
 from bot.boundary import Reply, View
 from bot.feature import Call, MessageContext
+from bot.moments.checks import is_date
 from bot.moments.rules import Freq
 from bot.moments.zones import local, rules_of
 from bot.parse.schedule import Schedule
 from bot.refusals import malformed
-from bot.text import Code, Text
+from bot.text import At, Code, Text
 from bot.text.catalog import translate
 from commands.meeting import views
 from commands.meeting.commands import Plan
@@ -35,6 +36,14 @@ def must_have_hour(call: Call[Session], schedule: Schedule) -> None:
         raise malformed("when", Text("A meeting comes once a day at most."))
     if not schedule.exact:
         _must_be_one_moment(call, schedule.due)
+        if not is_date(f"{schedule.typed} 14:00"):  # `in the morning`, `next week`
+            at = At(schedule.due)
+            raise malformed(
+                "when",
+                Text("Do you mean {day}?", day=at),
+                (Text("{at}", at=at), schedule.due.isoformat()),
+                edits=True,
+            )
         example = Code(Text("{day} 14:00", day=schedule.typed))
         raise malformed("when", Text("At what time does it begin? Such as {example}.", example=example))
 
