@@ -20,7 +20,7 @@ from commands.meeting.minutes import turn_of
 from commands.meeting.planning import may_change
 from commands.meeting.running import chair, stands_in, the_running
 from commands.meeting.views import meets
-from commands.poll import api
+from commands.poll.api import asking
 from storage import meetings, record
 from storage.groups import groups, seats
 from storage.session import Session
@@ -31,7 +31,7 @@ LEADING: Final = (Next.path, Take.path, Decide.path)
 def decide(call: Call[Session], command: Decide) -> Reply:
     """Members who are absent are asked, too. So no room decides over their heads."""
     meeting = the_running(call, command.meeting)
-    reply = api.call_agreed(call, command.text, meeting.short, again=command.again)
+    reply = asking.call_agreed(call, command.text, meeting.short, again=command.again)
     attend(call, meeting, call.seat.number)
     return replace(reply, blocks=(*reply.blocks, *chair(call, meeting)))
 

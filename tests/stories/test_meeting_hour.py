@@ -46,7 +46,7 @@ async def test_an_hour_takes_eight_presses_and_one_sentence(world: World) -> Non
     assert "2. Book the room" in (await press("2. Book the room")).post()
     await press("3. The summer school")
     ended = await press("End meeting")
-    assert "Minutes: 4 of 4 came. 1 decision." in ended.post()
+    assert "Minutes: 4 of 4 came. 1 proposal." in ended.post()
     assert len(pressed) == 8, pressed
     minutes = (await dan.says("/minutes")).text
     assert (

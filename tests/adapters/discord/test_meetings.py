@@ -31,4 +31,4 @@ async def test_a_meeting_is_led_by_one_private_message(town: Town, ana: Somebody
     assert options == ["2. Anything else", "End meeting"]
     ended = await ana.picks("End meeting", on=decided.data)
     assert ended.kind == REPLACED
-    await town.shows("2 of 2 came. 1 decision.")
+    await town.shows("2 of 2 came. 1 proposal.")

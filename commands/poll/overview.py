@@ -16,9 +16,10 @@ from commands.poll.results.outcome import outcome_of
 from commands.poll.rules.methods import Method
 from commands.poll.rules.verdict import Case
 from commands.poll.values import CARD, Outcome, State
+from commands.poll.views.words import sentences
 from commands.poll.voting.participation import silent_groups
 from storage.groups import people
-from storage.polls import comments, over, poll_reports, polls
+from storage.polls import comments, over, pending_outcomes, poll_reports, polls
 from storage.polls.polls import Poll
 from storage.session import Session
 
@@ -100,7 +101,10 @@ def minutes_of_opened(tx: Session, group_id: int, short: str, name: str) -> Minu
     if poll.agreed_in:
         agreed = labelled(Text("Agreed:"), sentence(poll.question))
         text = Text("{agreed} Objections until {day}.", agreed=agreed, day=closes)
-        return MinutesLine(text, short, Result.DECISION)
+        if poll.state != State.CLOSED or pending_outcomes.of(tx, poll.id):
+            return MinutesLine(text, short, Result.PROPOSAL)
+        outcome = _for_minutes(tx, poll)
+        return MinutesLine(sentences(text, outcome.full), short, _counted_as(outcome))
     text = Text(
         "{name} asked the members until {day}: {question}", name=who(name), day=closes, question=poll.question
     )
@@ -116,12 +120,20 @@ def minutes_of_closed(tx: Session, group_id: int, short: str, name: str) -> Minu
 
 
 def minutes_line(tx: Session, poll: Poll) -> MinutesLine:
-    """What became of it, for the minutes of a meeting. It counts as a decision only if the group has one. Where
-    the public reads minutes, all read the same of it."""
-    outcome = outcome_of(tx, poll, public=people.group_of(tx, poll.group_id).public_from is not None)
+    """What became of it, for the minutes of a meeting."""
+    outcome = _for_minutes(tx, poll)
     text = Text("{result} {question}", result=outcome.full, question=poll.question)
-    is_decision = bool(outcome.decision) and outcome.adopted is not None
-    return MinutesLine(text, poll.short, Result.DECISION if is_decision else None)
+    return MinutesLine(text, poll.short, _counted_as(outcome))
+
+
+def _for_minutes(tx: Session, poll: Poll) -> Outcome:
+    """Where the public reads minutes, all read the same of it."""
+    return outcome_of(tx, poll, public=people.group_of(tx, poll.group_id).public_from is not None)
+
+
+def _counted_as(outcome: Outcome) -> Result | None:
+    """A decision is what has a number in the list of decisions, and was not set aside."""
+    return Result.DECISION if outcome.decision and outcome.adopted is not None else None
 
 
 def coming(context: ReportContext[Session]) -> Iterable[Item]:
