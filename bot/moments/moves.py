@@ -24,9 +24,13 @@ _WAYS: Final = (
     rf"(?<!{_LETTER})(?:(?P<later>{{later}}|back|^\+)|(?P<earlier>{{earlier}}|sooner|^-)|(?P<longer>{{longer}})"
     rf"|(?P<shorter>{{shorter}}))(?:(?<=[+-])|(?!{_LETTER}))"
 )
-_BEFORE_LENGTH: Final = r"^(?:{by}|{to}|{for}|{of}|{in})(?:\s+|(?<=['’]))"
-_TO: Final = r"^(?:{to}|{for}|{through}|into|starts?|begins?)(?:\s+|(?=[\u3400-\u9fff]))(?P<new>.+)"
+_BEFORE_LENGTH: Final = r"^(?:it by|it|{by}|{to}|{for}|{of}|{in})(?:\s+|(?<=['’]))"
+_TO: Final = (
+    r"^(?:it to|it|same day|{to}|{for}|{through}|into|starts?|begins?)(?:\s+|(?=[\u3400-\u9fff]))(?P<new>.+)"
+)
 _INSTEAD: Final = r"(?P<new>.+?),? ?(?:{instead of}|rather than|{not}) ?(?P<old>.+)"
+_ARROW: Final = r"(?P<old>.+?) ?(?:->|→) ?(?P<new>.+)"
+_INSTEAD_LAST: Final = r"(?P<new>.+) instead"
 _FROM_TO: Final = r"(?:{from}|{of}|{since}) ?(?P<old>.+?) ?(?:{to}|{through}) ?(?P<new>.+)"
 _UNTIL: Final = r"(?:{until}|till?|ends?(?: at)?) (?P<end>.+)"
 _NEXT: Final = r"(?:sametime )?next (week|month)(?: sametime)?|in 1 (week|month)"
@@ -36,7 +40,7 @@ _MINUTE, _WEEK = timedelta(minutes=1), timedelta(days=7)
 
 def changes_date(phrase: str) -> bool:
     """Whether a phrase makes sense only for something that has a date: "30 min earlier", "friday instead of monday"."""
-    instead = pattern(_INSTEAD).fullmatch(phrase)
+    instead = pattern(_INSTEAD).fullmatch(phrase) or pattern(_INSTEAD_LAST).fullmatch(phrase)
     return _shift(phrase) is not None or bool(instead and all(map(read_period, instead.groups())))
 
 
@@ -57,7 +61,7 @@ def _shift(phrase: str) -> tuple[str, Span] | None:
 
 def _new_date(phrase: str) -> str:
     """`friday` of `to friday`, `from thursday to friday` and `friday instead of thursday`."""
-    for each in (_INSTEAD, _FROM_TO, _TO):
+    for each in (_INSTEAD, _INSTEAD_LAST, _ARROW, _FROM_TO, _TO):
         found = pattern(each).fullmatch(phrase)
         if found and all(map(read_period, found.groups())):
             is_span = each is _FROM_TO and lacks_day(found["new"])

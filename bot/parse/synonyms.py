@@ -77,7 +77,10 @@ _FIRST: Final = (
     ("meeting show", "start meeting, begin meeting, meeting start, meeting begin"),  # It begins by itself.
     ("meeting move longer", "meeting extend, meeting prolong, extend meeting"),
     ("meeting move earlier", "meeting bring forward, meeting move up"),
-    ("meeting edit", "meeting make it"),
+    ("meeting move shorter", "meeting shorten"),
+    ("meeting edit", "meeting make it, meeting shorten to, meeting extend to"),
+    ("meeting cancel", "meeting call off"),
+    ("meeting come cannot", "meeting not coming"),
     ("meeting topic", "topic, add topic, agenda add, meeting add topic"),
     ("meeting topic remove", "remove topic, agenda remove, meeting remove topic, meeting delete topic"),
     ("meeting next", "next speaker, meeting next speaker"),
