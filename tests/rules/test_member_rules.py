@@ -11,7 +11,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from bot.parse.pasted_list import ListedPerson, PastedList
+from bot.pasted_list import ListedPerson, PastedList
 from bot.people import Role
 from bot.refusals import Refusal
 from commands.group import rules as group_rules
