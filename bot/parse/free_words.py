@@ -63,14 +63,12 @@ _ONLY_BY_NAME: Final = frozenset((GROUP, SURE, "for"))
 _WITHOUT: Final = one_of("no not without")
 _BALLOT: Final = one_of("ballot vote votes voting poll")
 """Says nothing more beside `secret`."""
-_KNOWN: Final[dict[str, Callable[[str], object]]] = {
+KNOWN: Final[dict[str, Callable[[str], object]]] = {
     "language": known_language,
     "zone": chosen_zone,
     "link": re.compile(r"https?://\S+").fullmatch,
 }
 """Parameters whose values are known by themselves: `/settings français`."""
-_LONGEST_SETTING: Final = 4
-"""Words of a setting with its name: `zone New York City`."""
 _VEILS: Final = {ord(sign): 0xE010 + place for place, sign in enumerate(" ,;|/.)")}
 _UNVEILED: Final = {veil: sign for sign, veil in _VEILS.items()}
 """Signs that nobody types. They hide those that separate answers."""
@@ -546,26 +544,11 @@ class WordPlacer:
 
     def _for_setting(self, phrase: str) -> Param | None:
         """The parameter for a language, a time zone or a link: `/settings français`."""
-        free = (name for name in _KNOWN if name in self._spec.by_name and name not in self.given)
-        return next((self._spec.by_name[name] for name in free if _KNOWN[name](phrase) is not None), None)
-
-    def last_setting(self, words: Sequence[Word]) -> int:
-        """Takes a language or time zone with its name off the end of a text: `Tea zone Paris`. Returns where it begins,
-        or 0."""
-        if not any(name in self._spec.by_name for name in _KNOWN):
-            return 0
-        for start in range(max(1, len(words) - _LONGEST_SETTING), len(words) - 1):
-            param, phrase = self._for_name(words[start]), phrase_of(words[start + 1 :])
-            if param is not None and param.name in _KNOWN and _KNOWN[param.name](phrase):
-                self.given[param.name] = phrase
-                return start
-        return 0
+        free = (name for name in KNOWN if name in self._spec.by_name and name not in self.given)
+        return next((self._spec.by_name[name] for name in free if KNOWN[name](phrase) is not None), None)
 
     def _for_choice(self, phrase: str) -> Param | None:
         return self.only(takes_choice, lambda param: is_value(param, phrase))
-
-    def _for_choice_or_flag(self, phrase: str) -> Param | None:
-        return self._for_choice(phrase) or self._for_flag(phrase)
 
     def _take_name(self, words: Sequence[Word]) -> int:
         """The name of a thing: `civil society`. Whether there is such a thing is seen later."""

@@ -9,7 +9,7 @@ from typing import Final
 from bot.commands import Choice, Flag, Length, Line, Lines, Moment, Parsed
 from bot.moments.checks import ABOUT, BOUNDS, OF, UNTIL, is_clear, is_date, is_rhythm, is_time
 from bot.moments.lengths import minutes_in
-from bot.parse.free_words import LONGEST_CHOICE, WordPlacer
+from bot.parse.free_words import KNOWN, LONGEST_CHOICE, WordPlacer
 from bot.parse.spec import Param
 from bot.parse.synonyms import LITTLE_WORDS
 from bot.parse.tokenizer import Word
@@ -41,6 +41,8 @@ _OF: Final = one_of("to of")
 """What joins a text to whom it is told: `remind me to call`."""
 _AROUND: Final = one_of("before after")
 _ARTICLES: Final = one_of("a an the my our")
+_LONGEST_SETTING: Final = 4
+"""Words of a setting with its name: `zone New York City`."""
 _SIGNS: Final = f"{MARKS}|/>=→⇒"
 """Signs that may be alone between a text and the rest: `Book the room -> @ben`."""
 
@@ -160,7 +162,7 @@ class TextTrimmer(WordPlacer):
                 words, before = self._without_label(words[:start], takes_time), words[:start]
                 # `Announce the new deadline friday`
                 self.unsure |= len(words) < len(before) and words[-1].text[-1:] not in "?.!,"
-            elif start := self.last_setting(words) or self._last_choice(words):
+            elif start := self._last_setting(words) or self._last_choice(words):
                 words = words[:start]
             else:
                 break
@@ -231,6 +233,21 @@ class TextTrimmer(WordPlacer):
             self.given[param.name] = words[-1].text
             return len(words) - 1
         return 0
+
+    def _last_setting(self, words: Sequence[Word]) -> int:
+        """Takes a language or time zone with its name off the end of a text: `Tea zone Paris`. Returns where it begins,
+        or 0."""
+        if not any(name in self._spec.by_name for name in KNOWN):
+            return 0
+        for start in range(max(1, len(words) - _LONGEST_SETTING), len(words) - 1):
+            param, phrase = self._for_name(words[start]), phrase_of(words[start + 1 :])
+            if param is not None and param.name in KNOWN and KNOWN[param.name](phrase):
+                self.given[param.name] = phrase
+                return start
+        return 0
+
+    def _for_choice_or_flag(self, phrase: str) -> Param | None:
+        return self._for_choice(phrase) or self._for_flag(phrase)
 
     def _last_choice(self, words: Sequence[Word]) -> int:
         """Where the choice at the end of a text begins; 0 for none. It follows a whole sentence: `We pay.

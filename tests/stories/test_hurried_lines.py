@@ -1,0 +1,70 @@
+"""What `tests/engine/lines.tsv` cannot show: what a window is filled with, and what the next press does."""
+
+from __future__ import annotations
+
+import pytest
+
+from bot.parse.argument_parser import place_words
+from bot.parse.corrections import as_line
+from bot.parse.spec import spec_of
+from bot.parse.tokenizer import split_words
+from commands.action.commands import Add
+from commands.poll.asking.listed_answers import listed_answers
+from tests.stories.assembly import four
+from tests.world import World
+
+
+@pytest.mark.parametrize(
+    ("question", "answers"),
+    [
+        ("Tea or coffee?", ("Tea", "coffee")),
+        ("Do we meet in Rome, Lagos or Lima?", ("Rome", "Lagos", "Lima")),
+        ("Which logo do you prefer, blue or green?", ("blue", "green")),
+        ("Où se réunir : Lyon ou Dakar ?", ("Lyon", "Dakar")),
+        ("茶还是咖啡？", ("茶", "咖啡")),
+        ("Do we adopt it or not?", ()),
+        ("Can 3 or more come?", ()),
+        ("May members or observers post drafts on the public list?", ()),
+    ],
+)
+def test_a_question_lists_its_answers(question: str, answers: tuple[str, ...]) -> None:
+    assert listed_answers(question) == answers
+
+
+def test_a_corrected_line_gives_back_what_was_typed() -> None:
+    spec, given = spec_of(Add), {"text": "0W㐀x"}
+    assert place_words(spec, split_words(as_line(spec, given))[2:]).given == given
+
+
+async def test_the_window_has_the_answers_of_the_question(world: World) -> None:
+    ana, *_ = await four(world)
+    window = await ana.opens('/poll "Where do we meet: Rome, Lagos or Lima?" friday')
+    assert {field.name: field.value for field in window.fields}["options"] == "Rome\nLagos\nLima"
+    assert "When everybody has voted" in (await ana.says('/poll "Adopt?" closes:never')).text
+
+
+async def test_a_meeting_asks_what_has_two_meanings(world: World) -> None:
+    ana, *_ = await four(world)
+    await ana.says('/meet "Monthly call" 17 december 14:00')
+    assert (await ana.says("/meeting move friday")).text.endswith(
+        "[1] Fri 4 Dec, 14:00  [2] Fri 18 Dec, 14:00"
+    )
+    await ana.says("/meeting edit from 14:00 to 16:00")
+    assert "It lasts 120 minutes." in (await ana.presses("Thu 17 Dec, 14:00, 120 minutes")).text
+
+
+async def test_a_meeting_that_runs_can_last_longer_but_cannot_move(world: World) -> None:
+    ana, *_ = await four(world)
+    await ana.says("/meet now")
+    await world.passes(minutes=50)
+    assert "cannot be moved" in (await ana.says("/meeting edit tomorrow 15:00")).text
+    assert "It lasts 90 minutes." in (await ana.says("/meeting extend 30 min")).text
+
+
+async def test_a_question_becomes_a_comment_by_one_press(world: World) -> None:
+    ana, ben, *_ = await four(world)
+    await ana.says('/call "Adopt the plan" friday')
+    await ben.says("/object P-1 only a question: who pays?")
+    heard = await ben.presses("Post as comment")
+    assert heard.ok
+    assert "Blocked" not in heard.post()
