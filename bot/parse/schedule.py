@@ -102,7 +102,7 @@ def with_present(call: Call[T], kind: Moment, typed: str, thing: object) -> str:
     raise BadValue(Text("Which one do you mean?"), tuple(zip(labels, meanings, strict=False)))
 
 
-def read_schedules(call: Call[T], kind: Moment, typed: str) -> Schedule | tuple[Schedule, ...]:
+def read_schedules(call: Call[T], kind: Moment, typed: str, thing: object) -> Schedule | tuple[Schedule, ...]:
     """The value of a moment that `lasts`. An hour alone is on the day before it: `thursday 14:00 or 16:00`. Raises
     BadValue and Refusal."""
     times, found = (kind.several and times_in(typed)) or (typed,), list[Schedule]()
@@ -115,8 +115,9 @@ def read_schedules(call: Call[T], kind: Moment, typed: str) -> Schedule | tuple[
             raise BadValue(Text("It would end before it begins. Try {example}.", example=Code("14:00-15:30")))
         if minutes is not None and kind.lasts:
             checked_length(minutes, kind.lasts)
-        if in_units(start)[:1] == ("now",):
-            found.append(Schedule(call.at, exact=True, typed=start, minutes=minutes))
+        stays = _unchanged(call, start, getattr(thing, kind.moves, None))
+        if stays or in_units(start)[:1] == ("now",):
+            found.append(Schedule(stays or call.at, exact=True, typed=start, minutes=minutes))
             continue
         try:
             found.append(
@@ -128,6 +129,16 @@ def read_schedules(call: Call[T], kind: Moment, typed: str) -> Schedule | tuple[
             answers = tuple((words, "\n".join((*before, one, *after))) for words, one in meant)
             raise BadValue(refusal.text, answers) from refusal
     return tuple(found) if kind.several else found[0]
+
+
+def _unchanged(call: Call[T], typed: str, present: datetime | None) -> datetime | None:
+    """`present`, if that was typed, to the minute. It may have passed: what has begun can get another length."""
+    with suppress(ValueError):
+        if present and abs(_moment(typed, call.reader, call.at, Purpose.START) - present) < timedelta(
+            minutes=1
+        ):
+            return present
+    return None
 
 
 def read_schedule(typed: str, reader: Reader, zone: str, at: datetime) -> Schedule:

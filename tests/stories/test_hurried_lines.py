@@ -8,6 +8,7 @@ from bot.parse.argument_parser import place_words
 from bot.parse.corrections import as_line
 from bot.parse.spec import spec_of
 from bot.parse.tokenizer import split_words
+from bot.text.vocabulary import reading_in
 from commands.action.commands import Add
 from commands.poll.asking.listed_answers import listed_answers
 from tests.stories.assembly import four
@@ -28,7 +29,8 @@ from tests.world import World
     ],
 )
 def test_a_question_lists_its_answers(question: str, answers: tuple[str, ...]) -> None:
-    assert listed_answers(question) == answers
+    with reading_in("fr", "zh"):
+        assert listed_answers(question) == answers
 
 
 def test_a_corrected_line_gives_back_what_was_typed() -> None:
@@ -66,5 +68,4 @@ async def test_a_question_becomes_a_comment_by_one_press(world: World) -> None:
     await ana.says('/call "Adopt the plan" friday')
     await ben.says("/object P-1 only a question: who pays?")
     heard = await ben.presses("Post as comment")
-    assert heard.ok
-    assert "Blocked" not in heard.post()
+    assert heard.text.startswith("Comment posted")
