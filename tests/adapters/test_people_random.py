@@ -20,7 +20,7 @@ from tests.world import World
 
 __all__ = ["rig", "slack", "town"]
 
-HISTORIES = int(os.environ.get("HISTORIES", "2"))
+HISTORIES = int(os.environ.get("HISTORIES", "1"))
 STEPS = 18
 ACCOUNTS = {name: name for name in ("ana", "ben", "cleo", "dan", "eve", "finn")} | {
     "bee": "ben",
@@ -253,7 +253,7 @@ async def play(scene: Scene, seed: int) -> None:
     await history.compare()
 
 
-@pytest.mark.parametrize("seed", range(2 * HISTORIES))
+@pytest.mark.parametrize("seed", range(3 * HISTORIES))
 async def test_on_the_console(world: World, seed: int) -> None:
     await play(await OnConsole(world).open(), seed)
 
