@@ -10,13 +10,14 @@ from bot.boundary import Reply, View
 from bot.feature import Call, MessageContext
 from bot.moments.rules import Freq
 from bot.moments.zones import local, rules_of
+from bot.parse.links import bad_link, is_link
 from bot.parse.schedule import Schedule
 from bot.refusals import malformed
 from bot.text import Code, Text
 from bot.text.catalog import translate
 from commands.meeting import views
 from commands.meeting.commands import Plan
-from commands.poll import api
+from commands.poll.api import asking
 from storage import meetings
 from storage.groups import people
 from storage.meetings import TimeSearch
@@ -74,7 +75,7 @@ def times_to_choose(call: Call[Session], typed: Sequence[Schedule]) -> Sequence[
 def ask_members(call: Call[Session], command: Plan, times: Sequence[date]) -> Reply:
     """Posts the poll that finds the time. What the meeting is about waits for its end."""
     question = command.about_ or translate(ASKED.source, call.group.language)
-    poll_key, reply = api.find_time(call, question, times)
+    poll_key, reply = asking.find_time(call, question, times)
     search = TimeSearch(
         poll=poll_key,
         group_id=call.group.id,
@@ -89,7 +90,7 @@ def ask_members(call: Call[Session], command: Plan, times: Sequence[date]) -> Re
 def ask_for_hour(context: MessageContext[Session]) -> View | None:
     """Members chose a day. A meeting begins at an hour, so a facilitator plans it."""
     tx, (group_id, _, poll_key) = context.tx, context.subject.partition("/")
-    found, search = api.found_time(tx, poll_key), meetings.time_search(tx, poll_key)
+    found, search = asking.found_time(tx, poll_key), meetings.time_search(tx, poll_key)
     if found is None:
         return None
     about = search.about if search else title_of(found.question)
@@ -104,5 +105,5 @@ def title_of(question: str) -> str:
 
 def check_link(link: str) -> None:
     """Raises Refusal for a link that leads nowhere. Other words are a room."""
-    if ("://" in link or link.casefold().startswith(("http", "www."))) and not api.is_link(link):
-        raise malformed("link", api.bad_link())
+    if ("://" in link or link.casefold().startswith(("http", "www."))) and not is_link(link):
+        raise malformed("link", bad_link())

@@ -8,7 +8,8 @@ from bot.refusals import Refusal, not_allowed
 from bot.text import Bold, Text, When, phrases
 from commands.objection import nameless, views
 from commands.objection.commands import LIVE, Kind, State
-from commands.poll import api
+from commands.poll.api import voting
+from commands.poll.api.voting import guests
 from storage.groups import seats
 from storage.polls import objections, pending_outcomes, polls
 from storage.polls.objections import Objection
@@ -18,7 +19,7 @@ from storage.session import Session
 
 def is_own(call: Call[Session], objection: Objection) -> bool:
     """Whether the caller raised it, also without their name."""
-    number = api.own_number(call)
+    number = guests.own_number(call)
     return number is not None and number == nameless.author(call, objection)
 
 
@@ -117,7 +118,7 @@ def may_overrule(call: Call[Session], objection: Objection) -> None:
     assert poll is not None, "a poll is never deleted"
     if objection.nameless and is_own(call, objection):
         raise not_allowed(Text("This is your own objection. Somebody else rules on it."))
-    if why := api.why_not_neutral(call.tx, poll, call.seat.number):
+    if why := voting.why_not_neutral(call.tx, poll, call.seat.number):
         raise not_allowed(Text("Only a neutral facilitator can overrule it. {why}", why=why))
 
 
@@ -144,7 +145,7 @@ def may_treat(call: Call[Session], objection: Objection) -> None:
 
 def supports(call: Call[Session], objection: Objection) -> bool:
     """Whether the caller supports it now."""
-    mine = api.own_number(call)
+    mine = guests.own_number(call)
     return any(
         each.objection_id == objection.id and each.participant == mine and not each.gone
         for each in objections.supporters(call.tx, objection.poll_id)
