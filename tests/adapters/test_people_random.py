@@ -185,9 +185,6 @@ class History:
             await scene.tell(name, what)
         else:
             await (scene.starts_again() if way == "start" else scene.passes(days=1))
-        if person not in model.members:  # They were counted again.
-            for poll in model.polls.values():
-                poll.free = min(poll.free, model.unmet)
 
     async def vote(self, name: str, *, private: bool) -> None:
         model, person = self.model, ACCOUNTS[name]
@@ -218,6 +215,7 @@ class History:
 
     async def compare(self) -> None:
         scene, model = self.scene, self.model
+        await scene.passes(days=1)  # Roles are counted again.
         listed = (await scene.says("ana", "member list")).casefold()
         listed = re.sub(r"\w+", lambda word: ACCOUNTS.get(word[0], word[0]), listed)  # As they joined last.
         for name, person in ACCOUNTS.items():
@@ -234,7 +232,7 @@ class History:
                     f"{name}: {inbox}",
                 )
         for number, poll in model.polls.items():
-            missing = len(model.awaited(poll) - model.away) + poll.free
+            missing = len(model.awaited(poll) - model.away) + min(poll.free, model.unmet)
             said = await scene.says("ana", f"poll close P-{number} sure:yes")
             # It also closes where the missing votes change nothing.
             waits_for = re.search(r"(\d+) (person has|people have) not voted yet", said)

@@ -31,7 +31,7 @@ from commands.poll.details import MOST_OPEN, details_of, roll_as_json, roll_of, 
 from commands.poll.managing import add_entry
 from commands.poll.rules.methods import Method
 from commands.poll.rules.part_lists import PartText
-from commands.poll.rules.terms import RollSize, Rules, places_as_json, roll_total
+from commands.poll.rules.terms import KeptPlaces, RollSize, Rules, roll_total
 from commands.poll.rules.turnout import awaits_invited
 from commands.poll.values import CARD, REMIND_BEFORE, REMINDER, TELL_BEFORE, State, Visibility
 from commands.poll.views import card
@@ -218,7 +218,7 @@ def open_now(call: Call[Session], poll: Poll, roll: tuple[RollSize, ...], by: in
     if rules.turnout > roll_total(roll).seats:  # Who sent the others away gets advice only.
         polls.change(tx, poll.id, binding=False)
     values = {"state": State.OPEN.value, "roll": roll_as_json(roll), "opens_at": at, "closes_at": closes_at}
-    values["marks"] = places_as_json(marks.unmet(tx, group_id) if roll else {})
+    values["marks"] = str(KeptPlaces(marks.unmet(tx, group_id))) if roll else ""
     polls.change(tx, poll.id, rules=json.dumps(rules.to_json()), **values)
     if roll:
         rolls.freeze(tx, poll.id, group_id, at, closes_at, awaits_invited(at, closes_at))

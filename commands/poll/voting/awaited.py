@@ -8,7 +8,7 @@ from __future__ import annotations
 from datetime import datetime
 
 from bot.feature import Call
-from commands.poll.rules.terms import kept_places
+from commands.poll.rules.terms import KeptPlaces
 from storage import news
 from storage.polls import participation, polls
 from storage.polls.polls import Poll
@@ -22,12 +22,17 @@ def persons(tx: Session, poll: Poll, at: datetime) -> list[int]:
 
 def count(tx: Session, poll: Poll, at: datetime) -> int:
     """With those who have a role, and have not pressed anything yet."""
-    return participation.how_many_awaited(tx, poll.id, at, poll.closes_at) + kept_places(poll.marks).total()
+    return (
+        participation.how_many_awaited(tx, poll.id, at, poll.closes_at) + KeptPlaces.parse(poll.marks).awaited
+    )
 
 
 def is_complete(tx: Session, poll: Poll, at: datetime) -> bool:
     """Whether the count is 0. In a large group this is faster."""
-    return not kept_places(poll.marks) and participation.last_awaited(tx, poll.id, at, poll.closes_at) is None
+    return (
+        not KeptPlaces.parse(poll.marks).awaited
+        and participation.last_awaited(tx, poll.id, at, poll.closes_at) is None
+    )
 
 
 def tell_asker_when_complete(call: Call[Session], poll: Poll) -> None:

@@ -13,9 +13,8 @@ from bot.text import Plural, Words
 from commands.poll.details import open_polls, roll_as_json, roll_of
 from commands.poll.managing import add_entry
 from commands.poll.rules.terms import (
+    KeptPlaces,
     RollSize,
-    kept_places,
-    places_as_json,
     with_arrival,
     with_substitute,
     without_member,
@@ -166,10 +165,10 @@ def _admit(call: Call[Session], event: MembersChanged) -> None:
         and not erased_accounts.among(tx, links.of_participant(tx, group.id, number))
     ]
     for poll in running:
-        time, places, admitted = (poll.opens_at, poll.closes_at), kept_places(poll.marks), []
+        time, places, admitted = (poll.opens_at, poll.closes_at), KeptPlaces.parse(poll.marks), []
         now = {size.stakeholder: size for size in roll_of(poll)}
         for seat in new:
-            is_counted = event.by_role and places[seat.stakeholder] > 0
+            is_counted = event.by_role and places.free[seat.stakeholder] > 0
             if not is_counted and group.stage is not Stage.FORMING:
                 continue
             place = rolls.admit(tx, poll.id, group.id, *time, awaits_invited(*time), seat.number)
@@ -177,7 +176,7 @@ def _admit(call: Call[Session], event: MembersChanged) -> None:
                 continue
             admitted.append(place)
             if is_counted:
-                places[seat.stakeholder] -= 1
+                places.free[seat.stakeholder] -= 1
                 continue
             size = now.get(place.stakeholder) or RollSize(place.stakeholder, 0, 0)
             now[place.stakeholder] = RollSize(
@@ -185,7 +184,7 @@ def _admit(call: Call[Session], event: MembersChanged) -> None:
             )
         if not admitted:
             continue
-        polls.change(tx, poll.id, marks=places_as_json(places))
+        polls.change(tx, poll.id, marks=str(places))
         rules = with_turnout(tx, poll, poll.opens_at, poll.closes_at, asked_at(poll)).to_json()
         polls.change(tx, poll.id, roll=roll_as_json(tuple(now.values())), rules=json.dumps(rules))
         participants: list[Canonical] = [

@@ -17,7 +17,12 @@ from bot.place_events import RolesCounted, StakeholderChosen
 from bot.record.chain import Canonical
 from commands.poll.details import open_polls, roll_as_json, roll_of
 from commands.poll.managing import add_entry
-from commands.poll.rules.terms import RollSize, kept_places, places_as_json, with_member, without_member
+from commands.poll.rules.terms import (
+    KeptPlaces,
+    RollSize,
+    with_member,
+    without_member,
+)
 from commands.poll.values import CARD
 from commands.poll.voting import awaited
 from storage import outbox
@@ -41,21 +46,22 @@ def with_unmet(roll: tuple[RollSize, ...], unmet: Mapping[str, int]) -> tuple[Ro
 
 
 def roles_counted(call: Call[Session], event: RolesCounted) -> None:
-    """A poll opens with the last count, and the one that was asked for then corrects it. Later counts only take places
-    away: nobody waits for people who lost the role. The quorum stays."""
+    """A poll opens with the last count, and the one that was asked for then corrects it. Later counts only say for
+    how many nobody waits. The quorum stays."""
     tx = call.tx
     running = [poll for poll in open_polls(tx, call.group.id) if not poll.asks_everybody]
-    unmet = Counter(marks.unmet(tx, call.group.id) if running else {})
+    unmet = marks.unmet(tx, call.group.id) if running else Counter[str]()
     for poll in running:
-        kept = kept_places(poll.marks)
+        places = KeptPlaces.parse(poll.marks)
+        kept = places.free
         if kept != unmet and max(event.last_at, call.at - RECOUNTED) < poll.opens_at:
             more = {stakeholder: unmet[stakeholder] - kept[stakeholder] for stakeholder in kept | unmet}
             polls.change(
-                tx, poll.id, roll=roll_as_json(with_unmet(roll_of(poll), more)), marks=places_as_json(unmet)
+                tx, poll.id, roll=roll_as_json(with_unmet(roll_of(poll), more)), marks=str(KeptPlaces(unmet))
             )
             outbox.refresh_cards(tx, CARD, poll.key)
-        elif kept - unmet:
-            polls.change(tx, poll.id, marks=places_as_json(kept & unmet))
+        elif kept - unmet != places.lapsed:
+            polls.change(tx, poll.id, marks=str(KeptPlaces(kept, kept - unmet)))
             awaited.tell_asker_when_complete(call, poll)
 
 
@@ -70,12 +76,12 @@ def stakeholder_chosen(call: Call[Session], event: StakeholderChosen) -> None:
         speakers.move(tx, poll.id, event.participant, stakeholder)
         roll, places = (
             without_member(roll_of(poll), place.stakeholder, available=place.available),
-            kept_places(poll.marks),
+            KeptPlaces.parse(poll.marks),
         )
-        if places[stakeholder] > marks.unmet(tx, poll.group_id).get(stakeholder, 0):
-            places[stakeholder] -= 1
+        if places.free[stakeholder] > marks.unmet(tx, poll.group_id).get(stakeholder, 0):
+            places.free[stakeholder] -= 1
             roll = with_unmet(roll, {stakeholder: -1})
         roll = with_member(with_unmet(roll, {stakeholder: 0}), stakeholder, available=place.available)
-        polls.change(tx, poll.id, roll=roll_as_json(roll), marks=places_as_json(places))
+        polls.change(tx, poll.id, roll=roll_as_json(roll), marks=str(places))
         new: dict[str, Canonical] = {"participant": event.participant, "stakeholder": stakeholder}
         add_entry(call, poll, "poll.spoke", None, new)

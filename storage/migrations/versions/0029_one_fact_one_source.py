@@ -68,7 +68,7 @@ def ask_platforms_about_people() -> None:
     for poll, roll in run(sa.text("SELECT id, roll FROM poll WHERE marks != '' AND state = 'open'")).all():
         on_roll = "SELECT stakeholder FROM roll WHERE poll_id = :id AND roll.off != 'gone'"
         met = Counter(run(sa.text(on_roll), {"id": poll}).scalars())
-        free = {name: seats - met[name] for name, seats, *_ in json.loads(roll) if seats > met[name]}
+        free = {name: (seats - met[name], 0) for name, seats, *_ in json.loads(roll) if seats > met[name]}
         run(sa.text("UPDATE poll SET marks = :free WHERE id = :id"), {"id": poll, "free": json.dumps(free)})
     op.execute("UPDATE poll SET marks = '' WHERE state != 'open'")
 
