@@ -63,14 +63,12 @@ _ONLY_BY_NAME: Final = frozenset((GROUP, SURE, "for"))
 _WITHOUT: Final = one_of("no not without")
 _BALLOT: Final = one_of("ballot vote votes voting poll")
 """Says nothing more beside `secret`."""
-_KNOWN: Final[dict[str, Callable[[str], object]]] = {
+KNOWN: Final[dict[str, Callable[[str], object]]] = {
     "language": known_language,
     "zone": chosen_zone,
     "link": re.compile(r"https?://\S+").fullmatch,
 }
 """Parameters whose values are known by themselves: `/settings français`."""
-_LONGEST_SETTING: Final = 4
-"""Words of a setting with its name: `zone New York City`."""
 _VEILS: Final = {ord(sign): 0xE010 + place for place, sign in enumerate(" ,;|/.)")}
 _UNVEILED: Final = {veil: sign for sign, veil in _VEILS.items()}
 """Signs that nobody types. They hide those that separate answers."""
@@ -150,18 +148,18 @@ class WordPlacer:
         return param if param is not None and is_misspelt_date(phrase) else None
 
     def add_time(self, words: Sequence[Word]) -> bool:
-        """Adds an hour to the day that is given already: `tomorrow "call" at 9:00`. Or more times to choose from:
-        `"monday 9:00" "friday 10:00"`. Returns whether it could."""
+        """Adds an hour to the day that is given already, or a day to the hour: `tomorrow "call" at 9:00`. Or more times
+        to choose from: `"monday 9:00" "friday 10:00"`. Returns whether it could."""
         phrase = joined(words)
-        for param in filter(takes_time, self._spec.params):
-            if param.name not in self.given:
-                continue
-            whole = f"{self.given[param.name]} {phrase}"
-            if all(is_text(word) and re.search(r"\d", word.text) for word in words) and not is_hour(phrase):
-                whole = join_list((self.given[param.name], *(word.text for word in words)))
-            elif not lacks_day((read_period(phrase) or Period(phrase)).start):
-                continue
-            if is_value(param, whole):
+        is_hour_only = not phrase.isdecimal() and lacks_day((read_period(phrase) or Period(phrase)).start)
+        for param in (param for param in filter(takes_time, self._spec.params) if param.name in self.given):
+            given = self.given[param.name]
+            whole = f"{given} {phrase}" if is_hour_only else ""
+            if not whole and all(is_text(word) and re.search(r"\d", word.text) for word in words):
+                whole = join_list((given, *(word.text for word in words)))
+            elif not whole and not words[0].quoted and lacks_day(given) and is_misspelt_date(phrase):
+                whole = f"{phrase} {given}"
+            if whole and (is_value(param, whole) or is_misspelt_date(whole)):
                 self.given[param.name] = whole
                 return True
         return False
@@ -219,6 +217,10 @@ class WordPlacer:
         )
         if (place := next(quoted, None)) is not None:
             return place, place + 1  # `host "every 2 weeks" monday`
+        if isinstance(param.kind, Moment) and param.kind.several:  # Its title may be on both sides.
+            found = ((start, start + self.length(param, words[start:])) for start in range(len(words)))
+            start, end = max(found, key=lambda span: span[1] - span[0])
+            return (start, end) if end > start else None
         for start in (0, 1):
             if (start == 0 or self.is_little(words[0])) and (taken := self.length(param, words[start:])):
                 return start, start + taken
@@ -542,26 +544,11 @@ class WordPlacer:
 
     def _for_setting(self, phrase: str) -> Param | None:
         """The parameter for a language, a time zone or a link: `/settings français`."""
-        free = (name for name in _KNOWN if name in self._spec.by_name and name not in self.given)
-        return next((self._spec.by_name[name] for name in free if _KNOWN[name](phrase) is not None), None)
-
-    def last_setting(self, words: Sequence[Word]) -> int:
-        """Takes a language or time zone with its name off the end of a text: `Tea zone Paris`. Returns where it begins,
-        or 0."""
-        if not any(name in self._spec.by_name for name in _KNOWN):
-            return 0
-        for start in range(max(1, len(words) - _LONGEST_SETTING), len(words) - 1):
-            param, phrase = self._for_name(words[start]), phrase_of(words[start + 1 :])
-            if param is not None and param.name in _KNOWN and _KNOWN[param.name](phrase):
-                self.given[param.name] = phrase
-                return start
-        return 0
+        free = (name for name in KNOWN if name in self._spec.by_name and name not in self.given)
+        return next((self._spec.by_name[name] for name in free if KNOWN[name](phrase) is not None), None)
 
     def _for_choice(self, phrase: str) -> Param | None:
         return self.only(takes_choice, lambda param: is_value(param, phrase))
-
-    def _for_choice_or_flag(self, phrase: str) -> Param | None:
-        return self._for_choice(phrase) or self._for_flag(phrase)
 
     def _take_name(self, words: Sequence[Word]) -> int:
         """The name of a thing: `civil society`. Whether there is such a thing is seen later."""
