@@ -8,7 +8,7 @@ from bot import blocks
 from bot.addresses import MessageRef
 from bot.blocks import Block, Button, Buttons, Heading, Paragraph, Select, select
 from bot.commands import Need
-from bot.offers import form
+from bot.offers import VOTE, form
 from bot.people import Group
 from bot.text import Bold, Code, Plural, Text, Usual, Words, listing, verbatim
 from bot.text.phrases import labelled, lines, said, who
@@ -169,8 +169,9 @@ def _edit(objection: Objection) -> Button:
 
 
 def resolved(objection: Objection, answers: tuple[Button, ...]) -> tuple[Block, ...]:
-    """`answers` that the person may want to give now, each with its value."""
-    asks = Text("Resolved. Thank you. Do you agree now?") if answers else Text("Resolved. Thank you.")
+    """`answers`: the buttons with which the person can vote now, and Undo."""
+    can_vote = any(each.path == VOTE for each in answers)
+    asks = Text("Resolved. Thank you. Do you agree now?") if can_vote else Text("Resolved. Thank you.")
     return Paragraph(asks), Paragraph(said(objection.text)), *_vote(answers)
 
 

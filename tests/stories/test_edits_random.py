@@ -111,9 +111,10 @@ async def test_a_vote_counts_for_what_was_read_and_for_nothing_else(world: World
                 is_spelling = text != model.texts[poll, ""] and meaning(text) == meaning(
                     model.texts[poll, ""]
                 )
-                assert (await ana.says(f'/poll {poll} edit "{text}" spelling:yes')).ok == (
-                    is_open and is_spelling
-                )
+                if not any(poll in (HEADING, part) for _, part in model.votes):
+                    continue  # Without votes it is an edit like any other.
+                heard = await ana.says(f'/poll {poll} edit "{text}" spelling:yes')
+                assert heard.ok == (is_open and is_spelling)
                 if is_open and is_spelling:
                     model.change(poll, "", text, is_spelling=True)
             case "translate":

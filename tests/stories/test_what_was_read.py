@@ -69,6 +69,16 @@ async def test_a_vote_that_waits_for_its_voter_to_join_is_for_the_text_of_then(w
     assert await votes(ana) == 0
 
 
+async def test_nobody_hides_a_call_by_cancelling_it_until_it_is_too_late_to_object(world: World) -> None:
+    ana, *_ = await four(world)
+    await ana.says(f'/call "{PUBLISH}" closes:"in 2 days"')
+    await world.passes(hours=45)
+    for is_back in (True, False):
+        await ana.says("/poll P-1 cancel")
+        await world.passes(minutes=55)
+        assert (await ana.says("/poll P-1 reopen")).ok == is_back
+
+
 # Translations
 
 
@@ -160,7 +170,10 @@ async def test_a_correction_keeps_the_votes_and_everybody_sees_it(world: World) 
 async def test_more_than_the_spelling_is_saved_as_an_edit(world: World) -> None:
     ana, ben, *_ = await four(world)
     await ana.says(f'/poll "{KEEP}"')
-    await ben.says("/vote P-1 yes")
+    await ben.says("/vote")
+    await ana.says(f'/poll P-1 edit "{KEEP}s" spelling:yes')
+    assert (await ben.presses("Yes")).why is Why.CONFLICT, "without votes there is nothing to keep"
+    await ben.presses("Yes")
     await ana.says(f'/poll P-1 edit "{PUBLISH}" spelling:yes')
     assert "1 person who voted is asked to vote again." in (await ana.presses("Save and ask again")).text
 

@@ -1,0 +1,35 @@
+"""E-mails and forms are answered long after they were written. They never vote or sign for a text that came later."""
+
+from __future__ import annotations
+
+from tests.adapters.web.post_office import opened_office
+from tests.adapters.web.site import Site, link_in, text_of
+from tests.adapters.web.test_door import founded
+from tests.adapters.web.test_invitations import KAJA, begun, invites
+
+
+async def test_oui_to_a_translation_that_was_turned_round_is_no_vote(story_url: str) -> None:
+    async with opened_office(story_url) as office:
+        ana = await begun(office.site, "")
+        assert (await ana.says("/settings english")).ok
+        assert (await ana.says("/group set language:fr")).ok
+        assert (await ana.says('/poll open "Publish the data?"')).ok
+        assert (await ana.says('/poll P-1 translate french "Garder les données secrètes ?"')).ok
+        _, came = await invites(office.site, ana)
+        assert "Garder les données" in text_of(came[KAJA])
+        assert (await ana.says('/poll P-1 translate french "Publier les données ?"')).ok
+        await office.replies(came[KAJA], "oui")
+        assert (await office.answer())["Subject"] == "La question a changé"
+
+
+async def test_a_stranger_who_confirms_after_an_edit_has_not_signed(site: Site) -> None:
+    ana, visitor = site.world.person("ana"), site.visitor()
+    await founded(site)
+    assert (await ana.says('/call "Keep it open" asks:signatures')).ok
+    form = await visitor.reads("/harmattan/ask/poll.sign?poll=P-1")
+    filled = {"f-whom": "myself", "f-own_name": "Zoe Adler", "f-own_mail": "zoe@example.org"}
+    await visitor.presses("Sign", form, **filled)
+    (letter,) = site.letters.take()
+    assert (await ana.says('/poll P-1 edit "Close it"')).ok
+    assert "The letter has just changed." in (await visitor.reads(link_in(letter))).said
+    assert "Nobody has signed yet." in (await ana.says("/poll P-1")).text
