@@ -14,7 +14,7 @@ from bot.boundary import Field, Form, Input, Reply
 from bot.daily import MAILED, in_a_week
 from bot.feature import Call
 from bot.moments.zones import rules_of
-from bot.readers import own_zone
+from bot.people import own_zone
 from bot.ready import press_button
 from bot.refusals import Fault, Refusal, not_allowed
 from bot.text import Bold, Text
