@@ -40,7 +40,7 @@ def since_vote(
     for edit in others:
         for about, sentence in _what_changed(edit):
             told.setdefault(about, sentence)  # The first one has the question that they read.
-    return [*told.values()][:_MOST]
+    return [*[*told.values()][:_MOST], *corrected[-_MOST:]]  # Votes on other parts may stay.
 
 
 def _what_changed(edit: Edit) -> Iterator[tuple[tuple[str, str], Words]]:
