@@ -14,7 +14,7 @@ from commands.poll.managing import add_entry
 from commands.poll.values import ChangeKind, Edit, State, Visibility
 from storage import news
 from storage.news import Notice
-from storage.polls import ballots, parts, polls, readings, secret_ballots, signatures
+from storage.polls import ballots, polls, readings, secret_ballots, signatures
 from storage.polls.ballots import Affected
 from storage.polls.polls import Asked, Poll, is_letter
 from storage.polls.readings import digest_of
@@ -115,9 +115,8 @@ def save(
     elif is_letter(poll.method):
         signatures.note_edit(tx, poll.id, before, after, seq)
     else:
-        ballots.note_edit(tx, whole_id, poll.id, before, after, seq)
-    if poll.part_of is not None and effect.asked_again:
-        parts.wait_for(tx, whole_id, poll.id, assents=True)  # Only for who had voted on it.
+        waits = poll.part_of is not None and effect.asked_again > 0
+        ballots.note_edit(tx, whole_id, poll.id, before, after, seq, waits)
     if (
         (poll.parts or poll.part_of)
         and kind is not ChangeKind.CORRECTED
