@@ -46,11 +46,7 @@ def points(
     if meeting.began_at is not None:
         fixed = (each for each in topics.of_meeting(tx, meeting.id) if not each.is_last)
         return [Point(views.topic(each), each) for each in fixed]
-    since = max([at - LATELY, *(each.starts_at for each in meetings.ended(tx, group.id, 1))])
-    until = next_time(meeting, group.zone, meeting.starts_at) or meeting.starts_at + AHEAD
-    context = ReportContext(
-        registry=registry, tx=tx, at=at, group=group, since=since, until=until, coordinates=False
-    )
+    context = _context(registry, tx, group, meeting, at)
     found = [
         *_added(topics.left_over(tx, group.id)),
         *_gathered(registry, context, Section.TOPICS),
@@ -59,6 +55,27 @@ def points(
     ]
     once = {each.about or place: each for place, each in reversed([*enumerate(found)])}
     return [each for place, each in enumerate(found) if once[each.about or place] is each]
+
+
+def is_empty(registry: Registry[Session], tx: Session, group: Group, meeting: Meeting, at: datetime) -> bool:
+    """Whether a planned meeting has no topics. An inbox asks this, so it looks no further than the first one."""
+    if topics.of_meeting(tx, meeting.id):
+        return False
+    context = _context(registry, tx, group, meeting, at)
+    gathered = (
+        point for each in (Section.OPEN, Section.TOPICS) for point in _gathered(registry, context, each)
+    )
+    return next(gathered, None) is None and not topics.left_over(tx, group.id)
+
+
+def _context(
+    registry: Registry[Session], tx: Session, group: Group, meeting: Meeting, at: datetime
+) -> ReportContext[Session]:
+    since = max([at - LATELY, *(each.starts_at for each in meetings.ended(tx, group.id, 1))])
+    until = next_time(meeting, group.zone, meeting.starts_at) or meeting.starts_at + AHEAD
+    return ReportContext(
+        registry=registry, tx=tx, at=at, group=group, since=since, until=until, coordinates=False
+    )
 
 
 def is_known(call: Call[Session], about: str, added_at: datetime | None) -> bool:
