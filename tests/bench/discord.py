@@ -137,5 +137,8 @@ async def _use(discord: Discord, who: dict[str, Any], command: str, **given: str
     payload = payloads.interaction(2, data, who)
     start = time.perf_counter()
     answer = await discord.interact(payload, "")
-    assert answer["type"] == 4
+    if answer["type"] == 5:  # On a busy machine the bot says that the answer comes later.
+        await discord.until(lambda: bool(discord.followed.get(payload["token"])), None)
+    else:
+        assert answer["type"] == 4
     return time.perf_counter() - start
