@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
+from dataclasses import replace
 from datetime import date, datetime, timedelta
 from typing import Final
 
@@ -21,8 +22,8 @@ from bot.text.vocabulary import pattern
 _LETTER: Final = r"[^\W\u3400-\u9fff]"
 """Of a script with blanks between its words."""
 _WAYS: Final = (
-    rf"(?<!{_LETTER})(?:(?P<later>{{later}}|back|^\+)|(?P<earlier>{{earlier}}|sooner|^-)|(?P<longer>{{longer}})"
-    rf"|(?P<shorter>{{shorter}}))(?:(?<=[+-])|(?!{_LETTER}))"
+    rf"(?<!{_LETTER})(?:(?P<later>{{later}}|back|after$|^\+)|(?P<earlier>{{earlier}}|sooner|before$|^-)"
+    rf"|(?P<longer>{{longer}})|(?P<shorter>{{shorter}}))(?:(?<=[+-])|(?!{_LETTER}))"
 )
 _BEFORE_LENGTH: Final = r"^(?:it by|it|{by}|{to}|{for}|{of}|{in})(?:\s+|(?<=['’]))"
 _TO: Final = (
@@ -166,7 +167,10 @@ class Move:
         if any("sametime" in each for each in wordings):
             return True
         has_part = any(re.search("morning|afternoon|evening", each) for each in wordings)
-        return self.purpose is Purpose.START and not has_part and is_date(f"{typed} 14:00")
+        if self.purpose is not Purpose.START or has_part or not is_date(f"{typed} 14:00"):
+            return False
+        # `friday noon` begins and ends at once. A day alone does not.
+        return self._readings(typed) != replace(self, purpose=Purpose.END)._readings(typed)
 
     def _is_length(self, typed: str) -> bool:
         return self._read(typed, self.now + _MINUTE) - self._read(typed, self.now) == _MINUTE

@@ -392,6 +392,8 @@ class _Line:
         """What is needed takes the words that fit its kind, wherever they are, else the next word. The text takes
         what is in quotes, or what remains."""
         counts = loose[0].text.isdecimal() and self._placer.begins_value(loose)  # `edit 90 minutes`
+        if loose[-1].text.isdecimal() and not loose[-1].quoted and self._placer.for_time(joined(loose)):
+            counts = True  # `edit friday 4`
         if (
             len(waiting) == 1
             and waiting[0].required

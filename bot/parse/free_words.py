@@ -28,7 +28,7 @@ from bot.moments.chosen_zones import chosen_zone
 from bot.moments.periods import Period, read_period
 from bot.parse.lists import read_list
 from bot.parse.spec import GROUP, SURE, Param, Spec
-from bot.parse.synonyms import LITTLE_WORDS
+from bot.parse.synonyms import LITTLE_WORDS, POLITE
 from bot.parse.tokenizer import SHORT_ID, Word, join_list
 from bot.parse.word_kinds import (
     BETWEEN,
@@ -43,6 +43,7 @@ from bot.parse.word_kinds import (
     is_value,
     joined,
     longest_time,
+    moves,
     people,
     phrase_of,
     quoted_items,
@@ -61,6 +62,7 @@ from bot.text.vocabulary import one_of
 _ONLY_BY_NAME: Final = frozenset((GROUP, SURE, "for"))
 """Parameters that no free word is taken for: `vote P-1 no @ben is right` is no vote for Ben."""
 _WITHOUT: Final = one_of("no not without")
+_TITLE, _BECAUSE = one_of("title"), one_of("because reason")
 _BALLOT: Final = one_of("ballot vote votes voting poll")
 """Says nothing more beside `secret`."""
 KNOWN: Final[dict[str, Callable[[str], object]]] = {
@@ -268,6 +270,8 @@ class WordPlacer:
                 )
                 place += self._take_any_list(rest) or signs  # `- Tea - Coffee`, but `"Send it" - @chloe`
                 continue
+            if self._spec.params_that(moves) and joined(bare(rest)).casefold() in POLITE and not rest[1:]:
+                break  # `meeting edit 16:00 sorry`
             taken = self._take_known(rest, goes_on=goes_on)
             taken = taken or self._take_behind_little_word(rest, names=names, goes_on=goes_on)
             if not taken and names and not self.for_misspelt_date(words[place].text):
@@ -483,13 +487,19 @@ class WordPlacer:
         rest = rest[skipped:]
         is_whole = is_text(rest[0]) and not isinstance(param.kind, Many)
         taken = 1 if is_whole else self.length(param, rest)
-        if param.name == "about" and self._spec.called(words[0].text.casefold()):
+        name = words[0].text.casefold()
+        if param.name == "about" and (self._spec.called(name) or name in _TITLE):
             taken = taken or self.length_of_name(rest)  # `speak about the budget`
+        elif name in _BECAUSE and self._spec.params_that(moves):
+            skipped = len(rest) > 1 and rest[0].text.casefold() in OF  # `move friday because of the holiday`
+            rest = rest[skipped:]
+            taken = taken or len(bare(rest, mentions=False))
+        elif param.name == "link":
+            taken = taken or int(self._for_setting(rest[0].text) is param)
         if not taken:
             return 0
-        moves = isinstance(param.kind, Moment) and param.kind.moves
         whole = phrase_of(words[: taken + 1])  # `by 2 days` is more than `2 days`.
-        phrase = whole if moves and is_value(param, whole) else phrase_of(rest[:taken])
+        phrase = whole if moves(param) and is_value(param, whole) else phrase_of(rest[:taken])
         if takes_time(param) and rest[0].text.casefold() in OF and is_date(whole):
             phrase = whole  # `fin de mes`
         self.given[param.name] = ", ".join(people(rest)[0]) or phrase

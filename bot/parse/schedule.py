@@ -29,6 +29,7 @@ from bot.text.catalog import day_and_month
 from bot.text.vocabulary import pattern
 
 FARTHEST: Final = timedelta(days=366 * 5)
+MOST_OF_A_YEAR, LATELY = timedelta(days=300), timedelta(days=65)
 _FIGURES: Final = r"\d\s*[./-]\s*\d"
 """A date such as 01/02: nobody knows which number is the month."""
 BEFORE_PERIOD: Final = r"^(?:{by}|{to}|on|{until}|till|{before}|{for})\s+"
@@ -84,6 +85,13 @@ def which_moment(ambiguous: Ambiguous, reader: Reader) -> tuple[Text, tuple[tupl
         period = pattern(BEFORE_PERIOD).sub("", ambiguous.text)
         return Text("Which day do you mean by “{period}”?", period=period), answers
     return Text("Do you mean {first} or {second}?", first=labels[0], second=labels[1]), answers
+
+
+def has_passed(passed: datetime, at: datetime) -> tuple[Text, tuple[tuple[Words, str], ...]]:
+    """The question whether a day that has just passed is meant for next year, and its answer."""
+    day = Text("{day}", day=Day(at))
+    question = Text("{passed} has passed. Do you mean {day}?", passed=Day(passed), day=day)
+    return question, ((day, f"{at:%Y-%m-%dT%H:%MZ}"),)
 
 
 def with_present(call: Call[T], kind: Moment, typed: str, thing: object) -> str:
@@ -157,6 +165,9 @@ def read_schedule(typed: str, reader: Reader, zone: str, at: datetime) -> Schedu
         raise asked
     if due - at > FARTHEST:
         raise malformed("when", Text("{due} is more than 5 years away. Choose an earlier time.", due=due))
+    if due - at > MOST_OF_A_YEAR and (passed := _moment(typed, reader, at - LATELY, Purpose.START)) < at:
+        question, answers = has_passed(passed, due)
+        raise malformed("when", question, *answers)
     return Schedule(due, _has_hour(typed, reader, at, due), typed)
 
 

@@ -136,15 +136,19 @@ def may_add(call: Call[Session], meeting: Meeting) -> None:
         raise Refusal(Text("This meeting is over. Add it to the next one."))
 
 
+def must_fit(known: Sequence[Topic], text: str) -> None:
+    if sum(each.raised_by != 0 for each in known) >= MOST:
+        raise Refusal(Text("The agenda is full: it has {most} topics. Plan another meeting.", most=MOST))
+    if any(each.text.casefold() == text.casefold() for each in known):
+        raise malformed("text", Text("“{topic}” is on the agenda already.", topic=text))
+
+
 def add_topic(call: Call[Session], command: AddTopic) -> Reply:
     """While the meeting runs, it comes before "Anything else"."""
     tx, meeting = call.tx, command.meeting
     may_add(call, meeting)
     known = topics.of_meeting(tx, meeting.id)
-    if sum(each.raised_by != 0 for each in known) >= MOST:
-        raise Refusal(Text("The agenda is full: it has {most} topics. Plan another meeting.", most=MOST))
-    if any(each.text.casefold() == command.text.casefold() for each in known):
-        raise malformed("text", Text("“{topic}” is on the agenda already.", topic=command.text))
+    must_fit(known, command.text)
     place, last = 0, next((each for each in known if each.is_last), None)
     if last is not None and last.taken_at is not None:  # What was said there stays below it.
         place = known[-1].place + 1

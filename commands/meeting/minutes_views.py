@@ -64,6 +64,17 @@ class Minutes:
         }
         return [*found.values()]
 
+    def _proposals(self) -> Iterator[Words]:
+        """Each with its objections and their answers: alone, "Agreed" would say too much."""
+        for about in dict.fromkeys(
+            each.about for each in self.happened if each.result is Result.PROPOSAL and each.place != ELSEWHERE
+        ):
+            yield from (
+                each.text
+                for each in self.happened
+                if each.about == about and each.result in (Result.PROPOSAL, None)
+            )
+
     def _came(self) -> Words:
         came = sum(not each.is_guest for each in self.there)
         if not came:
@@ -155,7 +166,7 @@ class Minutes:
             return views.title(self.meeting, self.group), Text("Did not take place.")
         return self.approved or (
             self.title(),
-            *_section(Text("Decisions"), [*self._results(Result.DECISION), *self._results(Result.PROPOSAL)]),
+            *_section(Text("Decisions"), [*self._results(Result.DECISION), *self._proposals()]),
             *_section(Text("Actions"), self._results(Result.ACTION)),
             *self._topics(),
             *_section(Text("Also during that time"), self._below(ELSEWHERE)),
@@ -210,6 +221,11 @@ def changes(meeting: Meeting, *, was_there: bool, strikes: bool) -> tuple[Button
         own = views.come(meeting, Text("I was not there"), Answer.CANNOT)
     strike = (button(meeting, Text("Strike note"), "meeting strike"),) if strikes else ()
     return button(meeting, Text("Add correction"), "meeting note"), own, *strike
+
+
+def point_of_order(name: str) -> Words:
+    """Without its words: nobody could strike them."""
+    return Text("Point of order by {name}.", name=who(name))
 
 
 # Notes

@@ -31,6 +31,12 @@ def read_role(typed: str) -> str:
         )
     if re.fullmatch(_SHORT_ID, folded):
         raise Misread(Text("“{role}” reads like a number. Choose another name.", role=words))
+    if re.search(r"(?:^| )<?@", words):
+        raise Misread(
+            Text(
+                "Write only the role, without names. Turns go to all members, or to some stakeholder groups."
+            )
+        )
     return meant(words)
 
 
