@@ -63,6 +63,43 @@ async def test_few_votes_do_not_decide_a_part_that_came_late(world: World) -> No
     assert [(await ana.says(f"/decision show D-1.{part}")).ok for part in (1, 2, 3)] == [True, True, False]
 
 
+async def test_a_call_stays_open_until_all_could_see_a_changed_part(world: World) -> None:
+    people = await asked(world, f'/call "{KEEP}" {THREE}')
+    ana, ben, *_ = people
+    await ana.says("/poll P-1.2 cancel")
+    for voter in people:
+        await voter.says("/vote P-1 agree 1")
+    await ana.says('/poll P-1.3 edit "Salaries"')
+    await ben.says("/vote P-1.3 agree")
+    assert (await ana.says("/poll P-1 close")).text.startswith("Part 3 changed. Voters can check it until")
+    await ana.says("/poll P-1.2 reopen")
+    await ana.says("/poll P-1.3 cancel")
+    assert (await ana.says("/poll P-1 close")).text.startswith("Part 2 changed.")
+    for voter in people:
+        await voter.says("/vote P-1 agree")
+    assert (await ana.says("/poll P-1 close")).ok
+
+
+async def test_who_said_no_to_one_part_did_not_vote_yes(world: World) -> None:
+    people = await asked(world, f'/poll "{KEEP}" {THREE}')
+    ana, ben, *_ = people
+    for voter in people:
+        await voter.says("/vote P-1 yes")
+    await ben.says("/vote P-1.2 no")
+    assert "You voted part by part." in (await ben.says("/poll P-1")).text
+    await ana.says("/poll P-1 close")
+    table = " ".join((await ana.says("/poll P-1 votes")).text.split())
+    assert "ana yes ben part by part" in table
+
+
+async def test_points_go_to_a_proposal_as_it_is_called_now(world: World) -> None:
+    ana, ben, *_ = await asked(world, f'/poll "{KEEP}" {THREE} method:score')
+    await ana.says('/poll P-1.3 edit "Salaries"')
+    assert "Salaries 4" in (await ben.says("/vote P-1.3 4")).text
+    await world.passes(days=7)
+    assert "Votes as a file" not in (await ben.says("/poll P-1")).text
+
+
 async def test_an_objection_stays_after_an_edit_and_a_press_for_all(world: World) -> None:
     ana, ben, *_ = await asked(world, f'/call "{KEEP}" {THREE}')
     await ben.says('/object P-1.2 "Too much"')

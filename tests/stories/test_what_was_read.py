@@ -79,6 +79,45 @@ async def test_nobody_hides_a_call_by_cancelling_it_until_it_is_too_late_to_obje
         assert (await ana.says("/poll P-1 reopen")).ok == is_back
 
 
+async def test_an_answer_that_is_offered_is_for_the_text_of_then(world: World) -> None:
+    ana, ben, *_ = await four(world)
+    await ana.says('/poll "Where?" Geneva, Nairobi')
+    await ben.says("/vote P-1 Genoa")
+    await ana.says('/poll P-1 edit options:"Lima, Nairobi"')
+    await ana.presses("Change answers")
+    assert (await ben.presses("Geneva")).why is Why.CONFLICT
+
+
+@pytest.mark.parametrize("step", ['edit "Fire her?" spelling:yes', "cancel"])
+async def test_more_time_is_not_undone_after_what_needed_it(world: World, step: str) -> None:
+    ana, ben, *_ = await four(world)
+    await ana.says('/poll "Hire her?"')
+    await ben.says("/vote P-1 yes")
+    await ana.says("/member role @ben facilitator")
+    await world.passes(days=6, hours=23)
+    await ana.says('/poll P-1 until "in 9 days" "It came late"')
+    assert (await ben.says(f"/poll P-1 {step}")).ok
+    await ben.says("/poll P-1 reopen")
+    assert "It has changed since." in (await ana.presses("Undo")).text
+
+
+async def test_a_call_tells_of_an_edit_though_all_were_silent(world: World) -> None:
+    ana, *_ = await four(world)
+    await ana.says('/call "Keep teh data secret"')
+    assert "changed" not in (await ana.says(f'/poll P-1 edit "{KEEP}"')).post()
+    await world.passes(days=1)
+    assert "The question changed" in (await ana.says(f'/poll P-1 edit "{PUBLISH}"')).post()
+
+
+async def test_nobody_edits_what_a_meeting_agreed_on(world: World) -> None:
+    ana, *_ = await four(world)
+    await ana.says("/meeting start")
+    assert (await ana.says(f'/meeting decide "{KEEP}"')).ok
+    await world.passes(hours=1)
+    for line in (f'edit "{PUBLISH}"', f'translate english "{PUBLISH}"'):
+        assert (await ana.says(f"/poll P-1 {line}")).text.startswith("A meeting agreed on these words.")
+
+
 # Translations
 
 
@@ -111,11 +150,14 @@ async def test_a_translation_on_the_card_is_read_by_everybody(world: World) -> N
     ana, ben, *_ = await four(world)
     await ben.says("/settings español")
     await ana.says('/poll "Publier les données"')
-    await ana.says(f'/poll P-1 translate english "{KEEP}"')
+    card = (await ana.says(f'/poll P-1 translate english "{KEEP}"')).post()
+    assert "Translated from: “Publier les données”" in " ".join(card.split())
     await ana.says('/poll P-1 translate spanish "Publicar los datos"')
     await ben.presses("Yes", on="P-1")
     await ana.says(f'/poll P-1 translate english "{PUBLISH}"')
     assert await votes(ana) == 0
+    await world.passes(days=6, hours=1)
+    assert "That is too soon" in (await ana.says(f'/poll P-1 translate english "{KEEP}"')).text
 
 
 async def test_secret_votes_keep_no_language(world: World) -> None:
@@ -195,6 +237,7 @@ async def test_more_than_the_spelling_is_saved_as_an_edit(world: World) -> None:
         ("Pay 1.000 €", "Pay 1,000 €", False),
         ("Pay 100 €", "Pay 100 $", False),
         ("Change by 5", "Change by -5", False),
+        ("Pay two million", "Pay two billion", False),
         ("Take option A", "Take option B", False),
         ("Ana pays Ben", "Ben pays Ana", False),
     ],

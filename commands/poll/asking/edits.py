@@ -4,12 +4,14 @@ and a part that is cancelled or comes back. `storage/polls/readings.py` explains
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from typing import NamedTuple
+from datetime import timedelta
+from typing import Final, NamedTuple
 
 from bot.feature import Call
 from bot.frozen import frozen
 from bot.record.chain import Canonical
 from commands.poll.asking import wholes
+from commands.poll.details import rules_of
 from commands.poll.managing import add_entry
 from commands.poll.values import ChangeKind, Edit, State, Visibility
 from storage import news
@@ -19,6 +21,9 @@ from storage.polls.ballots import Affected
 from storage.polls.polls import Asked, Poll, is_letter
 from storage.polls.readings import digest_of
 from storage.session import Session
+
+_UNREAD_FOR: Final = timedelta(minutes=10)
+"""Who asked can still mend a call so long after it was posted, and its card does not say so."""
 
 
 class _Texts(NamedTuple):
@@ -104,7 +109,9 @@ def save(
     after = effect.readings.get(poll.id, "")
     digest = {"digest": next(iter(readings.read(after).shown))} if after else {}
     seq = add_entry(call, poll, _ENTRIES[kind], call.seat.number, {**facts, **digest}, reason=reason)
-    if not effect.affected and (kind is ChangeKind.TRANSLATED or not is_answered(tx, poll)):
+    # Where no reply counts as agreement, people may have answered by saying nothing.
+    had_silence = rules_of(poll).assents and call.at - poll.opens_at >= _UNREAD_FOR
+    if not effect.affected and (kind is ChangeKind.TRANSLATED or not (had_silence or is_answered(tx, poll))):
         return
     for poll_id in {poll.id, whole_id}:
         polls.add_change(tx, poll_id, seq, kind.value, call.seat.number, edit.to_json())

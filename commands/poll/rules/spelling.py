@@ -16,8 +16,10 @@ from bot.moments.slips import distance
 
 _WORD: Final = re.compile(r"-?\d+(?:[.,:]\d+)*|[^\W\d]+|[^\w\s.,;:!?'\"‘’“”«»()\-–—¿¡，。？！、،؟]")
 """A number, a word, or a sign such as % or €. Punctuation is none."""
-_NEGATIONS: Final = frozenset("not nor none never non pas sans sin sem nao nunca нет без".split())
+_NEGATIONS: Final = frozenset("not nor none never non pas sans sin sem nao nunca нет без cant wont".split())
 """One letter can make them of another word: now, not."""
+_AMOUNT: Final = re.compile(r"eighty?|ninety?|(m|b|tr)il[lh]?i?(on|ard|ao|oe)(e?s)?|(м|б|тр)илли(он|ард)\w*")
+"""Numbers in words that a letter or two make of each other: million, billion."""
 _SHORTEST: Final = 3
 """Letters. In shorter words one letter is the meaning: "option A", "in" and "on"."""
 _LONG: Final = 7
@@ -59,6 +61,8 @@ def _is_slip(was: str, now: str) -> bool:
     shorter, longer = sorted((was, now), key=len)
     if was == now or _NEGATIONS.intersection((was, now)):
         return was == now
+    if _AMOUNT.fullmatch(was) and _AMOUNT.fullmatch(now):
+        return False
     if not (was.isalpha() and now.isalpha()) or not _SHORTEST <= len(longer) <= _LONGEST:
         return False
     if east_asian_width(was[0]) == "W":  # Each character is a word: one more can mean "not".

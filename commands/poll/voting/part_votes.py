@@ -63,6 +63,11 @@ def vote(
     return _vote_by_part(call, whole, place, own, said, apart, languages)
 
 
+def as_a_whole(tx: Session, poll: Poll, number: int, choice: str) -> str:
+    """How the `choice` of this participant is told. Who said yes to all parts, and then no to one, did not vote yes."""
+    return BY_PART if poll.parts and parts.with_other_vote(tx, poll.id, number) is not None else choice
+
+
 def must_be_free_to_grade(tx: Session, poll: Poll, place: Place) -> Collection[str]:
     """Raises Refusal for somebody who declared an interest in what they would grade. They have a place only if they did
     so before it opened. Returns the parts in which they have one."""
