@@ -1,4 +1,4 @@
-"""How often people may do something in a day, so that nobody floods a group.
+"""How often people may do something in a day. So nobody floods a group.
 
 What was done is counted from the record of the group. Coordinators are free, and so is time.
 """

@@ -1,4 +1,4 @@
-"""Which word of a typed line is the value of which parameter? Words find their places in this order:
+"""Gives each word of a typed line to its parameter. Words find their places in this order:
 
 - a first and a last day in one phrase (`date_ranges`)
 - names that do not exist, but resemble one that does (`corrections`)

@@ -40,7 +40,7 @@ def english() -> set[str]:
 async def test_nobody_reads_an_english_word_in_a_month(
     world: World, english: set[str], lane: str, tmp_path: Path
 ) -> None:
-    assert {"closes", "everybody", "and"} <= english
+    assert len(english) > 300
     found: dict[str, set[str]] = {}
     made_up = MadeUp(tmp_path / "made up") if lane == "sqlite" else None
     async for line, answer, views in heard(world, MONTH):
