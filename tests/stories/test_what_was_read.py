@@ -111,7 +111,8 @@ async def test_a_call_tells_of_an_edit_though_all_were_silent(world: World) -> N
 
 async def test_nobody_edits_what_a_meeting_agreed_on(world: World) -> None:
     ana, *_ = await four(world)
-    await ana.says("/meeting start")
+    await ana.says('/meet "in 2 hours"')
+    await world.passes(hours=2, minutes=1)
     assert (await ana.says(f'/meeting decide "{KEEP}"')).ok
     await world.passes(hours=1)
     for line in (f'edit "{PUBLISH}"', f'translate english "{PUBLISH}"'):
