@@ -15,7 +15,8 @@ async def closed(world: World, rules: str, overrides: str = "", **votes: str) ->
     for name in ("ben", "cleo"):
         assert (await ana.says(f"/member role @{name} facilitator")).ok
     more = f' overrides:"{overrides}"' if overrides else ""
-    for line in (f"/group charter propose {rules}{more}", '/poll open "Adopt?" closes:"in 28 days"'):
+    adopt = [f"/group charter propose {rules}{more}"] if more or rules != "majority" else []
+    for line in (*adopt, '/poll open "Adopt?" closes:"in 28 days"'):
         heard = await ana.says(line)
         assert heard.ok, heard.text
     for name, vote in votes.items():

@@ -133,7 +133,7 @@ async def test_where_we_are_not_invited_it_says_so(slack: Loopback, gateway: Sla
 async def test_notifications_have_a_line_of_their_own(slack: Loopback, gateway: SlackGateway) -> None:
     push = Text("{question} Vote by {closes}.", question="Tea & <cake>?", closes=When(AT))
     await gateway.post(TEA, replace(view(), reader=Reader(now=AT), push=push))
-    assert slack.messages[0].text == "Tea &amp; &lt;cake&gt;? Vote by Tue 1 Dec, 09:00."
+    assert slack.messages[0].text == "Tea &amp; &lt;cake&gt;? Vote by Tue 1 Dec, 09:00 UTC."
 
 
 async def test_an_answer_stands_in_the_thread_and_in_the_channel(
