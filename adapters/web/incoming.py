@@ -25,6 +25,11 @@ _NAMED, _NAME = 20, 80
 """Addresses or Message-IDs of one kind that are kept, and characters of a name."""
 _ID: Final = re.compile(r"<([!-;=?A-~]{1,200})@([!-;=?A-~]{1,255})>")
 _CONTAINERS: Final = re.compile(rb"(?im)^content-type:\s*(?:multipart|message)/")
+_CHARSETS: Final = {
+    "us-ascii": "utf-8", "iso-8859-1": "cp1252", "gb2312": "gb18030", "gbk": "gb18030", "windows-874": "cp874",
+    "iso-8859-8-i": "iso-8859-8", "ks_c_5601-1987": "cp949",
+}  # fmt: skip
+"""What mail programs mean by these names."""
 _AUTOMATIC: Final = ("X-Autoreply", "X-Autorespond", "X-Autoresponder", "X-Vacation", "X-AutoReply-From")
 """Headers that some programs write in place of `Auto-Submitted`."""
 _AWAY: Final = (
@@ -38,12 +43,21 @@ _AWAY_SUBJECT: Final = re.compile(
 """Before our own subject, or in brackets beside it."""
 _AWAY_TEXT: Final = re.compile(
     r"(?i)(?:I am|I[’']m|I will be) (?:currently |now )?(?:out of (?:the )?office|away|travell?ing"
-    r"|on (?:\w+ )?(?:holiday|vacation|leave))|this is an automat|je suis (?:actuellement )?(?:absent|en congé)"
-    r"|estoy (?:fuera de la oficina|de vacaciones)|estou (?:de férias|ausente)|я в отпуске|أنا في إجازة|我正在休假"
+    r"|on (?:\w+ )?(?:holiday|vacation|leave))|this is an automat|limited access to (?:my )?e-?mail|office is closed"
+    r"|no longer works? (?:for|at)|je (?:suis|serai) (?:actuellement )?(?:absent|en congé)|nicht im büro|im urlaub"
+    r"|est(?:oy|aré) (?:fuera de la oficina|de vacaciones|ausente)|est(?:ou|arei) (?:de férias|ausente)"
+    r"|я (?:нахожусь )?в отпуске|أنا في إجازة|我正在休假"
 )
-_GOES_ON: Final = re.compile(r"(?i)\b(?:but|however|object|agree|support|mais|pero|mas|но|لكن)\b|但")
+_MEANWHILE: Final = re.compile(
+    r"(?i)\b(?:until|till|back|return\w*|urgent\w*|automat\w+|access|please (?:write|contact)|jusqu\w*|au|retour|bis"
+    r"|hasta|até|до|حتى)\b|回复|返回|至"
+)
+"""A holiday reply also says how long, or whom to ask."""
+_GOES_ON: Final = re.compile(
+    r"(?i)\b(?:but(?! (?:I )?will)|however|object|agree|I support|mais|aber|pero|mas|но|لكن)\b|但"
+)
 """A person who is away, and answers all the same."""
-_AWAY_WITHIN: Final = 120
+_AWAY_WITHIN: Final = 250
 """Characters at the beginning of a text."""
 
 
@@ -55,6 +69,8 @@ class Incoming:
     """Its Message-ID, or one that we make of its bytes: the same where it comes twice."""
     answers: tuple[str, ...]
     """The marks of e-mails of ours that it names, the one that it answers first."""
+    parent: str
+    """The Message-ID of the e-mail that it answers. A "yes" further down in a thread may be for somebody else."""
     sender: str
     """The one address in `From`; empty where there is none, or several."""
     name: str
@@ -105,11 +121,12 @@ def read(raw: bytes, us: str) -> Incoming:
     return Incoming(
         id=own_id[0] if own_id else f"<{sha256(raw).hexdigest()[:24]}@unknown.invalid>",
         answers=marks(named, us) or marks(told, us),
+        parent=parent[0] if (parent := _ID.search(named)) else "",
         sender=_valid(sender),
         name=_printable(name),
         by_machine=is_automatic or any(name in mail for name in ("List-Id", "Precedence", "Resent-From")),
         is_automatic=is_automatic,
-        seems_away=_seems_away(_decoded(str(mail.get("Subject", ""))), text),
+        seems_away=_seems_away(_decoded(" ".join(_all(mail, "Subject"))), text),
         from_list="List-Id" in mail,
         is_report=report,
         sent_to=tuple(islice(_addresses(mail, "List-Post", "To", "Cc"), _NAMED)),
@@ -122,7 +139,9 @@ def read(raw: bytes, us: str) -> Incoming:
 
 
 def _all(mail: Message, name: str) -> list[str]:
-    return [str(value) for value in mail.get_all(name, ())]
+    """Some programs write UTF-8 into headers as it is (RFC 6532)."""
+    values = (value for key, value in mail.raw_items() if key.lower() == name.lower())
+    return [str(value).encode(errors="surrogateescape").decode(errors="replace") for value in values]
 
 
 def _decoded(text: str) -> str:
@@ -174,8 +193,8 @@ def _is_automatic(mail: Message) -> bool:
 
 
 def _seems_away(subject: str, text: str) -> bool:
-    says_so = _AWAY_TEXT.search(text, 0, _AWAY_WITHIN) and not _GOES_ON.search(text)
-    return bool(says_so or _AWAY_SUBJECT.search(subject))
+    says_so = _AWAY_TEXT.search(text, 0, _AWAY_WITHIN) and _MEANWHILE.search(text)
+    return bool((says_so and not _GOES_ON.search(text)) or _AWAY_SUBJECT.search(subject))
 
 
 def _parts(mail: Message, depth: int = 0) -> Iterator[Message]:
@@ -191,9 +210,10 @@ def _parts(mail: Message, depth: int = 0) -> Iterator[Message]:
 def _body(part: Message) -> str:
     payload: Any = part.get_payload(decode=True)
     written = payload if isinstance(payload, bytes) else b""
+    charset = part.get_content_charset() or "utf-8"
     try:
         # Some character sets can give halves of letters, which no database takes.
-        return written.decode(part.get_content_charset() or "utf-8", "replace").encode().decode()
+        return written.decode(_CHARSETS.get(charset, charset), "replace").encode().decode()
     except (LookupError, ValueError):
         return written.decode("utf-8", "replace")
 

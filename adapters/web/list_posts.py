@@ -7,7 +7,7 @@ from dataclasses import replace
 from datetime import datetime
 from email.message import EmailMessage
 from email.utils import format_datetime
-from textwrap import fill
+from textwrap import TextWrapper
 from typing import Final, Generic
 
 from adapters.web.markup import PLATFORM, LetterMarkup, SubjectMarkup
@@ -77,8 +77,6 @@ class ListPosts(Generic[T]):
 
 
 def wrapped(lines: Iterable[str]) -> Iterable[str]:
-    """No link is broken."""
-    return (
-        fill(line, WIDTH, break_long_words=False, break_on_hyphens=False) if len(line) > WIDTH else line
-        for line in lines
-    )
+    """No link is broken. What goes on is indented: else a comment could begin a line that reads like ours."""
+    wrapper = TextWrapper(WIDTH, subsequent_indent="  ", break_long_words=False, break_on_hyphens=False)
+    return (wrapper.fill(line) if len(line) > WIDTH else line for line in lines)

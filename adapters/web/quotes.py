@@ -6,6 +6,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Sequence
 from html.parser import HTMLParser
+from itertools import takewhile
 from typing import Final
 
 import quotequail
@@ -19,9 +20,20 @@ _WRAPPED: Final = 60
 _UNSEEN: Final = re.compile(r"[\x00-\x08\x0e-\x1f\x7f-\x9f\u200e\u200f\u202a-\u202e\u2066-\u2069\ufeff]")
 _RULE: Final = re.compile(r"\s*[-_]{5,}|-- ?$")
 """Above a signature, or above what was answered."""
-_DATED: Final = re.compile(r"\d[:.]\d\d|\b\d{4}(?!\d)|\w@\w")
-"""In a line that says who wrote something, and when."""
-_HEADER: Final = re.compile(r"\*?\w{1,20}(?: \w{1,10})?\s?[:：]")
+_ADDRESS: Final = re.compile(r"\w@\w")
+_TIME: Final = re.compile(r"\d:\d\d")
+_DATED: Final = re.compile(r"\d[ ,./-].{0,12}\b\d{4}\b|\d{4}[-/年]\d")
+_WROTE: Final = re.compile(
+    r"(?i)\b(?:wrote|writes|écrit|escribió|escreveu|schrieb|schreef|skrev|scritto|пишет|написал\w*|كتب\w*)\b|写道"
+)
+_HEADER: Final = re.compile(r"\*?[^\W\d]{1,20}(?: [^\W\d]{1,10})?\s?[:：]")
+_DEVICE: Final = re.compile(
+    r"(?i)(?:sent (?:from|with|via|using)|get(?= outlook)|envoyé|enviado|von meinem|gesendet|inviato"
+    r"|verstuurd|verzonden|skickat|отправлено|أ\W?رسل|发自)"
+    r".{0,25}(?:phone|ipad|android|galaxy|outlook|mobile|(?-i:Mail\b)).{0,80}"
+)
+"""The line that a phone adds. It need not be in the language of its owner's group."""
+_SIGNED: Final = re.compile(r"\A\s*-----BEGIN PGP SIGNED MESSAGE-----\s+(?:Hash: .*\n)*")
 _BREAKS: Final = frozenset("address blockquote br dd div dt h1 h2 h3 h4 h5 h6 hr li p pre table tr".split())
 _HIDDEN: Final = frozenset(("head", "script", "style", "title"))
 
@@ -29,7 +41,7 @@ _HIDDEN: Final = frozenset(("head", "script", "style", "title"))
 def own_words(text: str, us: str) -> str:
     """Without what is quoted, the lines that introduce it, and the signature. Each paragraph is one line. `us`: the
     address from which our e-mails come."""
-    lines, own = [*_unquoted(text)], list[str]()
+    lines, own = [*_unquoted(_SIGNED.sub("", text))], list[str]()
     for number, line in enumerate(lines):
         below = [each for each in lines[number + 1 : number + 6] if each.strip()]
         if line.lstrip().startswith(">"):
@@ -38,7 +50,7 @@ def own_words(text: str, us: str) -> str:
             break
         elif us.casefold() in line.casefold() and not any(each.startswith(">") for each in below[:2]):
             break  # It names us, and what we wrote follows without any sign.
-        else:
+        elif not _DEVICE.fullmatch(line.strip()):
             own.append(line)
     return _unwrapped(own)[:LONGEST]
 
@@ -59,22 +71,33 @@ def _unquoted(text: str) -> Iterator[str]:
 
 
 def _drop_attribution(own: list[str]) -> None:
-    """ "On Monday, Convenor wrote:" is not theirs, also where it was broken into two or three lines."""
+    """ "On Monday, Convenor wrote:" is not theirs, also where it was broken into two or three lines. "But not this:"
+    is."""
     while own and not own[-1].strip():
         own.pop()
     if own and own[-1].rstrip().endswith((":", "：")):
-        own.pop()
-        for _ in range(2):
-            if own and _DATED.search(own[-1]) and not own[-1].rstrip().endswith((".", "!", "?", "。")):
-                own.pop()
+        paragraph = [own[-1], *takewhile(_goes_on, reversed(own[-3:-1]))]
+        ends = [" ".join(paragraph[:length]) for length in range(1, len(paragraph) + 1)]
+        # The fewest lines that say who wrote, and when.
+        lengths = (
+            length
+            for signs in ((_ADDRESS, _DATED), (_WROTE, _DATED), (_ADDRESS,), (_WROTE,), (_DATED, _TIME))
+            for length, end in enumerate(ends, 1)
+            if all(sign.search(end) for sign in signs)
+        )
+        del own[len(own) - next(lengths, 0) :]
     own.append("")
+
+
+def _goes_on(line: str) -> bool:
+    return bool(line.strip()) and not line.rstrip().endswith((".", "!", "?", "。"))
 
 
 def _are_headers(lines: Sequence[str]) -> bool:
     """Whether these three are "From", "Sent" and "To" in some language: the sender's address, or a time below it."""
     if len(lines) < 3 or not all(map(_HEADER.match, lines)):
         return False
-    return "@" in lines[0] or re.search(r"\d:\d\d", lines[1]) is not None
+    return "@" in lines[0] or _TIME.search(lines[1]) is not None
 
 
 def _unwrapped(lines: Sequence[str]) -> str:

@@ -84,6 +84,7 @@ class Replies(Generic[T]):
         given = {
             "text": mail.text, "sender": "" if is_theirs and known else mail.sender or "?", "message": mail.id,
             "files": "yes" if mail.has_files else "no",
+            "indirect": "no" if letter.mark in marks(mail.parent, self._us) else "yes",
         }  # fmt: skip
         await self._perform(LETTER_ANSWER, letter, mail.id, given)
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Sequence
 
 from bot.charters import Charter
@@ -65,6 +66,11 @@ def marked(text: Arg, mark: Words) -> Text:
     """Something that people typed, and what we know of it: "Harbour Co-op ⟦not confirmed⟧". Nobody can type these
     brackets."""
     return Text("{text} ⟦{mark}⟧", text=text, mark=mark)
+
+
+def unlinked(typed: str) -> str:
+    """With a sign that nobody sees in each web address. So it is no link, in a browser, a chat or an e-mail."""
+    return re.sub(r"(?i):(?=//)|\bwww(?=\.)", "\\g<0>\u2060", typed)
 
 
 def sentence(typed: str) -> str:

@@ -12,7 +12,7 @@ from bot.boundary import Reply
 from bot.offers import INBOX
 from bot.refusals import Why
 from bot.text import At, Bold, Text, Words, verbatim
-from bot.text.phrases import lines
+from bot.text.phrases import lines, unlinked
 from bot.text.translated import composed, in_all_languages
 from bot.text.vocabulary import pattern
 from commands.poll.api import voting
@@ -23,8 +23,6 @@ SECRET: Final = Text("This ballot is secret, and e-mails are not.")
 NO_LINE: Final = Text("This question takes more than one line.")
 _INBOX: Final = Buttons((Button(Text("Open my inbox"), INBOX),))
 _WORD: Final = re.compile(r"[\u2e80-\u9fff]{1,2}|[^\s\u2e80-\u9fff]{1,40}")
-_LINK: Final = re.compile(r"(?i):(?=//)|\bwww(?=\.)")
-"""With a sign behind it that nobody sees, it is no link."""
 _NAMED: Final = 5
 """Answers that the hint lists."""
 _SHOWN: Final = 200
@@ -58,7 +56,7 @@ def text(poll: Poll, parts: Sequence[Poll], words: int, *, links: bool) -> tuple
     shown = composed(lambda texts: _cut(texts[0], words), (whole,))
     is_whole = in_all_languages(shown) == in_all_languages(whole)
     if not links:
-        shown = composed(lambda texts: _LINK.sub("\\g<0>\u2060", texts[0]), (shown,))
+        shown = composed(lambda texts: unlinked(texts[0]), (shown,))
     quote = (Quote(verbatim(shown)),) if shown else ()
     if not is_whole:
         return *quote, Paragraph(Text("The whole text is on the page."))

@@ -42,9 +42,9 @@ WAITING = Budget(
 """On one text. So a flood from many networks cannot hold up what follows it."""
 
 
-def must_have_room(call: Call[Session], poll: Poll) -> None:
-    """Raises Refusal where very many comments wait already."""
-    must_have_left(call, WAITING, spent=comments.heard(call.tx, poll.part_of or poll.id).waiting)
+def must_have_room(call: Call[Session], poll: Poll, *, unconfirmed: bool = False) -> None:
+    """Raises Refusal where very many comments of this kind wait already."""
+    must_have_left(call, WAITING, spent=comments.waiting(call.tx, poll.part_of or poll.id, unconfirmed))
 
 
 def window(call: Call[Session], poll: Poll, form: Form, earlier: Objection | None) -> Form:
@@ -149,7 +149,7 @@ def answer(call: Call[Session], command: Answer) -> Reply:
     )
     waiting = comments.without_answer(tx, poll.id, 1)
     readers = () if poll.together else comments.authors(tx, poll.id, seq)
-    if poll.together and not waiting:
+    if poll.together and not comments.waiting(tx, poll.id):
         readers = comments.held_back_from(tx, poll.id)
         comments.release(tx, poll.id)
     news.note_all(tx, Notice([each for each in readers if each != call.person.id]), call.at)

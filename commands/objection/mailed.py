@@ -36,8 +36,9 @@ def add(call: Call[Session], event: CommentMailed) -> None:
         seq = record.note(call, MAILED, earlier, facts, by=participant, text=longer)
         objections.reword(tx, earlier.id, seq, "")
     else:
-        comments.must_have_room(replace(call, seat_or_none=None), poll)  # No role makes more room for them.
-        participant = participant or guests.add(call)
+        as_guest = replace(call, seat_or_none=None)  # No role makes more room for them.
+        comments.must_have_room(as_guest, poll, unconfirmed=True)
+        participant = guests.take_part(call)
         number = numbers.next_number(tx, poll.group_id, "objection")
         seq = record.note(
             call, MAILED, record.NewThing(poll.group_id, f"O-{number}"), facts, by=participant, text=text

@@ -40,10 +40,8 @@ def must_reach_them(call: Call[Session]) -> None:
 def must_have_answers(tx: Session, group_id: int, is_earlier: Callable[[WaitingText], bool]) -> None:
     """Nothing moves on over a comment without an answer. Raises Refusal while one on an earlier version waits."""
     for text in comments.of_group(tx, group_id):
-        if is_earlier(text):
-            waits = Plural(
-                "{n} comment has no answer yet.", "{n} comments have no answer yet.", n=text.waiting
-            )
+        if is_earlier(text) and (waiting := comments.waiting(tx, text.poll_id)):
+            waits = Plural("{n} comment has no answer yet.", "{n} comments have no answer yet.", n=waiting)
             raise Refusal(waits, buttons=answer_buttons(tx, group_id, text.poll_id))
 
 

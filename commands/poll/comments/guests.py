@@ -3,19 +3,18 @@
 from __future__ import annotations
 
 from bot.feature import Call
+from bot.people import Arrival
 from bot.refusals import not_allowed
 from bot.text import Text
+from bot.text.phrases import unlinked
 from storage.groups import links, seats
 from storage.person import erased_accounts
 from storage.session import Session
 
-JOINER = "\u2060"
-"""Nobody sees it. An address with it is no link, in a browser, a chat or an e-mail."""
-
 
 def without_links(call: Call[Session], typed: str) -> str:
     """What somebody from outside wrote leads nowhere. Members can link."""
-    return typed if call.seat_or_none is not None else typed.replace("://", f":{JOINER}//")
+    return typed if call.seat_or_none is not None else unlinked(typed)
 
 
 def own_number(call: Call[Session]) -> int | None:
@@ -42,8 +41,17 @@ def must_be_welcome(call: Call[Session]) -> None:
         )
 
 
-def add(call: Call[Session]) -> int:
-    """The caller is a guest from now on. Returns their number."""
-    name = without_links(call, call.request.known.name or call.person.name or call.account.user)
-    person_id = call.tx.person_of(call.account, name, call.at)
-    return seats.add_guest(call.tx, call.group.id, person_id, name, call.at)
+def take_part(call: Call[Session]) -> int:
+    """The caller's number. Who has none is a guest from now on. A guest who proves their address is called as they say:
+    a forged e-mail may have given them another name."""
+    tx, known = call.tx, call.request.known
+    if call.seat_or_none is not None:
+        return call.seat.number
+    name = unlinked(known.name or call.person.name or call.account.user)
+    person_id = tx.person_of(call.account, unlinked(call.person.name) or name, call.at)
+    seat = seats.latest(tx, call.group.id, person_id)
+    if seat is None or seat.removed:
+        return seats.add_guest(tx, call.group.id, person_id, name, call.at)
+    if known.mail and known.name and seat.arrival == Arrival.GUEST:
+        seats.set_name(tx, seat.id, seat.group_id, person_id, seat.number, name)
+    return seat.number

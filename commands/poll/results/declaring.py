@@ -15,7 +15,7 @@ from commands.poll.rules.terms import read_rules
 from commands.poll.rules.verdict import Case
 from storage.groups import interests, seats
 from storage.groups.seats import MemberSeat
-from storage.polls import alternates, ballots, objections
+from storage.polls import alternates, ballots, comments, objections
 from storage.polls.polls import PollBase
 from storage.session import Session
 
@@ -41,7 +41,7 @@ class Evidence:
     unanswered: int = 0
     """Open objections without any answer."""
     comments: int = 0
-    """Comments without any answer."""
+    """Comments without any answer. Not those that anybody could have forged."""
     overruled: int = 0
     """Objections that were overruled: the people who raised them have not given them up."""
 
@@ -62,7 +62,7 @@ def evidence(tx: Session, poll: PollBase) -> Evidence:
         too_few=verdict.no_result,
         open_objections=len(raised.standing),
         unanswered=len(raised.unanswered),
-        comments=objections.comments_without_answer(tx, poll.id),
+        comments=comments.waiting(tx, poll.id),
         overruled=len(raised.overruled),
     )
 

@@ -15,8 +15,9 @@ from bot.addresses import ChannelRef
 from bot.blocks import Paragraph
 from bot.boundary import Reader, View
 from bot.parse.token import pack
-from bot.ports import ADDRESSES
+from bot.ports import ADDRESSES, NewAddresses
 from bot.text import Text
+from commands.poll.comments.everybody import must_have_answers
 from tests.adapters.web.mailing_list import LIST, MailingList
 from tests.adapters.web.post_office import PostOffice, opened_office
 from tests.adapters.web.site import Page, Site, link_in, opened, text_of
@@ -98,6 +99,46 @@ async def test_a_forged_comment_is_marked_and_touches_nothing_of_hers(office: Po
     said = (await browser.reads(link_in(letter))).said
     assert "Kaja Petersen comments: Give the money to Mallory. │ All of it." in said
     assert f"{MARK} comments: I take that back." in said
+
+
+async def test_a_forged_vote_does_not_show_who_has_voted(office: PostOffice) -> None:
+    ana, people, post, letter = await on_list(office)
+    thread = {"In_Reply_To": "<lunch@colleague.example>", "References": str(letter["Message-ID"])}
+    await office.replies(letter, "Yes", **thread)
+    assert (await office.answer())["Subject"] == "Is this your vote?", "she answers a colleague"
+    await office.replies(letter, "Yes")
+    assert (await office.answer())["Subject"] == "Counted: yes"
+    await people.hears(HER, "+1", post)
+    await office.holds()
+    assert MARK not in (await ana.says("/inbox")).text
+
+
+async def test_forged_comments_hold_up_nothing_and_name_nobody(office: PostOffice) -> None:
+    site, people, ana = office.site, MailingList(office), await begun(office.site, question="")
+    await added(people, ana)
+    assert (await ana.says("/group set public:yes address:harmattan")).ok
+    await site.world.passes(hours=49)
+    assert (await ana.says('/poll open "Views?" method:comments closes:"in 5 days"')).ok
+    post, at = await people.post(2), site.world.now
+    await people.hears("Mallory <zoe@registry.example>", "Buy at www.evil.example", post)
+    await people.hears("Mallory <vera@gov.example>", "Buy more.", post)
+    await office.holds()
+    assert "www.evil" not in (await ana.says("/object O-1")).text
+    await site.world.reads(lambda tx: must_have_answers(tx, 1, lambda _: True))
+    budget = NewAddresses.LIST_WRITERS
+    left = await site.world.app.engine.store.write(lambda tx: tx.spend_new_addresses(budget, at, 1000))
+    assert left == budget.a_day - 2
+
+    await invites(site, ana, "Vera Lind <vera@gov.example>, government")
+    assert "Vera Lind (invited)" in (await ana.says("/member list")).text
+    zoe = site.visitor()
+    form = await zoe.presses("Write a comment", await zoe.reads("/harmattan/P-1"))
+    given = {"f-text": "Fine.", "f-own_name": "Zoe Adler", "f-own_mail": "zoe@registry.example"}
+    await zoe.presses("Send comment", form, **given)
+    await zoe.presses(
+        "Send comment", await zoe.reads(link_in(site.letters.take()[-1])), **{"f-text": "Fine."}
+    )
+    assert "Zoe Adler ⟦guest⟧: Fine." in (await zoe.reads("/harmattan/P-1")).said
 
 
 async def test_her_own_email_in_the_archive_opens_nothing(office: PostOffice) -> None:

@@ -97,9 +97,7 @@ async def test_a_last_call_on_a_mailing_list(story_url: str, hides: bool) -> Non
         outcome = '/outcome P-1 "rough consensus" "All issues were addressed."'
         assert "An objection has no answer yet" in (await ana.says(outcome)).text
         assert (await ana.says('/object O-2 answer "The text says it now." changes')).ok
-        assert not (await ana.says(outcome)).ok, "a comment has no answer yet"
-        assert (await ana.says('/object O-1 answer "Thank you." stays')).ok
-        assert (await ana.says(outcome)).ok
+        assert (await ana.says(outcome)).ok, "a comment that anybody could have forged holds up nothing"
         await world.passes(minutes=5)
         answers = [each for each in people.archive if each["In-Reply-To"] == call["Message-ID"]]
         thread = [each for each in answers if "Convenor" in each["From"]]

@@ -36,6 +36,12 @@ WRITTEN = {
     "headers below a line": f"{OWN}\n\n________________________________\n{HEADERS}\n\n{ASKED}",
     "original message": f"{OWN}\n\n-----Original Message-----\n{HEADERS}\n\n{ASKED}",
     "headers in Chinese": f"{OWN}\n\n发件人: {LIST}\n发送时间: 2026年12月1日 9:00\n收件人: dnswg\n\n{ASKED}",
+    "wrote, and no date": f"{OWN}\n\nHarmattan a écrit :\n{QUOTED}",
+    "mutt": f"* {LIST} [2026-12-01 09:00]:\n{QUOTED}\n\n{OWN}",
+    "phone in another language": f"{OWN}\n\nVon meinem iPhone gesendet\n\n> {ON}\n{QUOTED}",
+    "phone in Arabic": f"{OWN}\n\nأُرسلت من الـ iPhone\n\n{QUOTED}",
+    "Proton": f"{OWN}\n\nSent with Proton Mail secure email.\n\n{ON}\n{QUOTED}",
+    "signed": f"-----BEGIN PGP SIGNED MESSAGE-----\nHash: SHA256\n\n{OWN}\n-----BEGIN PGP SIGNATURE-----\n\niQ",
     "footer of a list": f"{OWN}\n_______________________________________________\ndnswg mailing list",
     "HTML": f'<div>{OWN}</div><div class="gmail_quote"><div>On Tue, Convenor wrote:<br></div>'
     f"<blockquote>\n  <div>\n <h2>{ASKED}</h2></div></blockquote></div>",
@@ -60,9 +66,28 @@ def test_only_their_own_words_are_read(way: str) -> None:
     assert incoming.read(written(WRITTEN[way]), US).text == OWN
 
 
-def test_a_condition_is_not_taken_for_the_line_above_a_quote() -> None:
-    own = "Yes\nOn one condition"
-    assert incoming.read(written(f"{own}\n{ON}\n{QUOTED}"), US).text == own
+@pytest.mark.parametrize(
+    ("own", "above"),
+    [
+        ("On one condition", f"{ON}\n"),
+        ("But only if you strike this line:", ""),
+        ("Except for the budget of 2027\nand this:", ""),
+        ("Only if we wait until 2027", f"вт, 1 дек. 2026 г. в 09:00, {LIST}:\n"),
+        ("Part 1: fine\nPart 2: not before 10:30\nPart 3: no", ""),
+    ],
+)
+def test_a_condition_is_not_taken_for_the_line_above_a_quote(own: str, above: str) -> None:
+    assert incoming.read(written(f"Yes\n{own}\n{above}{QUOTED}"), US).text == f"Yes\n{own}"
+
+
+@pytest.mark.parametrize(
+    ("named", "meant", "text"),
+    [("gb2312", "gbk", "同意 喆"), ("windows-874", "cp874", "ใช่"), ("iso-8859-1", "cp1252", "I don’t agree")],
+)
+def test_letters_are_read_as_programs_mean_them(named: str, meant: str, text: str) -> None:
+    head = f"From: Zoë <zoë@home.example>\nContent-Type: text/plain; charset={named}\n\n"
+    mail = incoming.read(head.encode() + text.encode(meant), US)
+    assert (mail.name, mail.sender, mail.text) == ("Zoë", "zoë@home.example", text)
 
 
 @pytest.mark.parametrize(
@@ -74,6 +99,10 @@ def test_a_condition_is_not_taken_for_the_line_above_a_quote() -> None:
         ("Back in May.", {"X-Autoreply": "yes"}, True),
         ("Back in May.", {"Precedence": "auto_reply"}, True),
         ("Thank you for your message. I am out of the office until 4 January.", {}, True),
+        ("I am out of the office until Monday, but will reply on my return.", {}, True),
+        ("Ich bin bis zum 4. Januar nicht im Büro.", {}, True),
+        ("Je serai absente du 20 décembre au 4 janvier.", {}, True),
+        ("I am travelling to the meeting. Section 3 is wrong.", {}, False),
         ("I am on holiday, but the islands are missing.", {}, False),
         (OWN, {"Subject": "Absence of a quorum (vacation time)"}, False),
         (OWN, {"Subject": "Re: Vote by Tuesday: Out of office rules?", "Precedence": "list"}, False),
