@@ -35,7 +35,9 @@ def on_parts(call: Call[Session], details: Details) -> tuple[Block, ...]:
 
 
 def _grades(call: Call[Session], whole: Poll) -> tuple[Block, ...]:
-    every, overall = polls.parts(call.tx, whole.id), dict[str, Grade]()
+    """A part that was cancelled has no grade."""
+    every = [part for part in polls.parts(call.tx, whole.id) if part.state != State.WITHDRAWN]
+    overall: dict[str, Grade] = {}
     by_group: dict[str, dict[str, Grade]] = {}
     by_region: dict[str, dict[str, Grade]] = {}
     for part in every:
@@ -44,8 +46,9 @@ def _grades(call: Call[Session], whole: Poll) -> tuple[Block, ...]:
             overall[part.part] = overall.get(part.part, Grade()) + given
             group[part.part] = group.get(part.part, Grade()) + given
     for number, region, choice, people in parts.votes_by_region(call.tx, whole.id):
-        there = by_region.setdefault(region, {})
-        there[number] = there.get(number, Grade()) + grade(choice, people)
+        if number in overall:
+            there = by_region.setdefault(region, {})
+            there[number] = there.get(number, Grade()) + grade(choice, people)
     return grades.shown(every, overall, by_group, by_region, public=call.is_outside)
 
 

@@ -72,15 +72,16 @@ _SHARES = {
 }
 
 
-def participation(rules: Rules, roll: Sequence[RollSize]) -> list[Words]:
-    """Who must vote, in the numbers that this roll makes of the rules."""
+def participation(rules: Rules, roll: Sequence[RollSize], deciding: int = 0) -> list[Words]:
+    """Who must vote, in the numbers that this roll makes of the rules. `deciding`: how many votes decide as things
+    stand. That is more where some do not help, such as those of new members."""
     sentences: list[Words] = []
     least = 0
     if rules.groups:
         here = sum(1 for size in roll if size.stakeholder and size.seats) or rules.groups
         least = min(rules.groups, here)
         sentences.append(Plural("At least {n} group must vote.", "At least {n} groups must vote.", n=least))
-    needed = max(votes_needed(rules.quorum, roll_total(roll).available), rules.turnout)
+    needed = max(votes_needed(rules.quorum, roll_total(roll).available), rules.turnout, deciding)
     if needed > max(least, 1):  # Without any vote nothing passes anyway.
         sentences.append(Plural("At least {n} person must vote.", "At least {n} people must vote.", n=needed))
     if rules.counting is Counting.DEBIAN:

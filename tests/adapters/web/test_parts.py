@@ -54,3 +54,20 @@ async def test_proposals_are_graded_on_one_page(site: Site) -> None:
     )
     assert "Posted: Adopt the report?" in asked.said
     assert "Chapter 50 All of it." in (await site.visitor().reads("/mag/P-2")).said
+
+
+async def test_tables_count_no_cancelled_part_and_nobody_twice(site: Site) -> None:
+    ana, ben, cleo = await seated(site.world, ana=GOVERNMENT, ben=PRIVATE, cleo=CIVIL)
+    assert (await ana.says("/group set public:yes address:mag")).ok
+    await site.world.passes(days=3)
+    for poll, way, vote in (("P-1", "method:score", "1=5, 2=3"), ("P-2", "", "yes")):
+        await ana.says(f'/poll "Report {poll}" parts:"Names | Votes" {way}')
+        for voter in (ana, ben):
+            assert (await voter.says(f"/vote {poll} {vote}")).ok
+        await ana.says(f"/poll {poll}.1 cancel")
+    await cleo.says('/object P-2.2 "No way"')
+    await site.world.passes(days=8)
+    assert "Names" not in (await site.visitor().reads("/mag/P-1.csv")).text
+    assert "The averages count." in (await site.visitor().reads("/mag/P-1")).said
+    rows = (await site.visitor().reads("/mag/P-2.csv")).text.splitlines()
+    assert rows[1:] == ["P-2.1,Names,Cancelled,–", "P-2.2,Votes,Passed,1"]
