@@ -124,6 +124,7 @@ class Move:
     def _starts(self, typed: str) -> Iterator[str]:
         wordings = in_units(typed)
         whole = next(filter(None, (re.fullmatch(_NEXT, each) for each in wordings)), None)
+        same_time = any("sametime" in each for each in wordings)
         if self.present <= self.now:
             yield typed  # Nothing of it is left to keep.
         elif lacks_day(typed):
@@ -132,9 +133,9 @@ class Move:
             yield self._next(whole[1])
         elif any(re.search(_FROM_NOW, each) for each in wordings) and not re.search("(?i)next", typed):
             yield typed
-        elif len(days := self._readings(typed)) == 1 and self._is_length(typed):
+        elif len(days := self._readings(typed)) == 1 and not same_time and self._is_length(typed):
             yield self._read(typed, self.present).isoformat()  # `by 2 days`, `another week`
-        elif self._keeps_hour(typed, wordings):
+        elif same_time or self._keeps_hour(typed, wordings):
             yield from (self._on(at.astimezone(rules_of(self.zone)).date()).isoformat() for at in days)
         else:
             yield from (at.isoformat() for at in days) if len(days) > 1 and self.minutes else (typed,)
@@ -164,8 +165,6 @@ class Move:
 
     def _keeps_hour(self, typed: str, wordings: tuple[str, ...]) -> bool:
         """A day alone is the end of that day for a deadline. What begins keeps its hour."""
-        if any("sametime" in each for each in wordings):
-            return True
         has_part = any(re.search("morning|afternoon|evening", each) for each in wordings)
         if self.purpose is not Purpose.START or has_part or not is_date(f"{typed} 14:00"):
             return False

@@ -89,7 +89,7 @@ _FIRST: Final = (
      " meeting cancel topic, meeting drop topic")),
     ("meeting next", "next speaker, meeting next speaker"),
     ("meeting take", "next topic, meeting next topic"),
-    ("meeting take end", "end meeting, close meeting, finish meeting, meeting end, meeting over"),
+    ("meeting take end", "end meeting, close meeting, finish meeting, meeting end, meeting over, meeting close"),
     ("meeting speak", "raise hand, meeting hand, meeting raise hand"),
     ("meeting speak cancel", "lower hand, meeting lower hand, meeting hand down"),
     ("meeting come here", "i am here, i was there, meeting here"),
