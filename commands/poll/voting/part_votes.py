@@ -63,9 +63,9 @@ def vote(
     return _vote_by_part(call, whole, place, own, said, apart, languages)
 
 
-def as_a_whole(tx: Session, poll: Poll, number: int, choice: str) -> str:
+def as_a_whole(tx: Session, whole: Poll, number: int, choice: str) -> str:
     """How the `choice` of this participant is told. Who said yes to all parts, and then no to one, did not vote yes."""
-    return BY_PART if poll.parts and parts.with_other_vote(tx, poll.id, number) is not None else choice
+    return BY_PART if parts.with_other_vote(tx, whole.id, number) is not None else choice
 
 
 def must_be_free_to_grade(tx: Session, poll: Poll, place: Place) -> Collection[str]:
