@@ -8,8 +8,9 @@ from contextlib import suppress
 from typing import Generic, Protocol
 
 from bot.addresses import AccountRef
-from bot.boundary import Request
+from bot.boundary import Door, Request
 from bot.feature import Call
+from bot.parse.spec import GROUP
 from bot.people import has_changed
 from bot.place_events import PersonSeen, ProfileSeen
 from bot.ports import Store, T, Unavailable
@@ -18,8 +19,9 @@ from bot.refusals import Refusal
 
 
 class Asks(Protocol):
-    async def look_for(self, account: AccountRef) -> bool:
-        """Asks the platform about somebody of whom a request says nothing. Returns whether there was a question."""
+    async def look_for(self, account: AccountRef, seen_in: str | None) -> bool:
+        """Asks the platform about somebody, but not the server in which they are `seen_in` just now. Returns whether
+        there was a question."""
         ...
 
 
@@ -33,7 +35,7 @@ class Presence(Generic[T]):
     async def before(self, ready: PreparedCommand[T]) -> None:
         """For all but a fast press, which learns in its own transaction (`bot.ready.entered`)."""
         if isinstance(account := ready.request.who, AccountRef):
-            await self._ask(account, ready.request)
+            await self._ask(account, ready)
             await self._keep(account, ready, acts=False)
 
     async def after_refusal(self, ready: PreparedCommand[T]) -> bool:
@@ -41,11 +43,17 @@ class Presence(Generic[T]):
         if not isinstance(account := ready.request.who, AccountRef) or ready.spec.command.reads:
             return False
         await self._keep(account, ready, acts=True)
-        return ready.is_fast and await self._ask(account, ready.request)
+        return ready.is_fast and await self._ask(account, ready)
 
-    async def _ask(self, account: AccountRef, request: Request) -> bool:
-        lookout = self.lookouts.get(account.platform)
-        return lookout is not None and request.known.sighting is None and await lookout.look_for(account)
+    async def _ask(self, account: AccountRef, ready: PreparedCommand[T]) -> bool:
+        """A request tells only of its own server, and may be about a group on another one."""
+        lookout, request = self.lookouts.get(account.platform), ready.request
+        if lookout is None:
+            return False
+        if request.known.sighting is None:
+            return await lookout.look_for(account, None)
+        may_be_elsewhere = not ready.is_fast and (request.door is Door.PRESS or GROUP in ready.given)
+        return may_be_elsewhere and await lookout.look_for(account, request.where.space)
 
     async def _keep(self, account: AccountRef, ready: PreparedCommand[T], *, acts: bool) -> None:
         """In a transaction of its own. Only who `acts` becomes a member by a role."""

@@ -51,8 +51,8 @@ class SlackPlace:
                 await self._tells(about, "place open", about.where)
             case "member_joined_channel":
                 await self._sees(about, about.account, about.where, here=True)
-            case "member_left_channel" if (
-                event.get("channel_type") != _PUBLIC
+            case "member_left_channel" if await self._is_private(
+                about, event
             ):  # Else they can still read there.
                 await self._sees(about, about.account, about.where, here=False)
             case "user_change":
@@ -77,6 +77,17 @@ class SlackPlace:
                 await self._renames(about, installed)
             case _:  # Somebody left a public channel, or gave a user group another name.
                 pass
+
+    async def _is_private(self, about: Interaction, event: Payload) -> bool:
+        """Slack promises only that the type "C" is "typically" public. Without an answer, the next look finds out."""
+        if event.get("channel_type") != _PUBLIC:
+            return True
+        try:
+            client = await self._workspaces.client(about.team)
+            answer = await client.conversations_info(channel=about.channel)
+        except (NotInstalled, *FAULTS):
+            return False
+        return bool(answer["channel"].get("is_private"))
 
     async def _follows(self, about: Interaction, installed: Installed, event: Payload) -> None:
         """People came into a user group, or left it."""

@@ -15,10 +15,11 @@ from typing import Final, TypeGuard
 from bot.addresses import ChannelRef
 from bot.blocks import Block, Buttons, Paragraph, State
 from bot.boundary import Reply
+from bot.jobs.courier import CARD_REST
 from bot.parse.spec import UNDO
 from bot.ports import Clock, Outage, Post, Store, T, Unavailable, Unposted, platform_name
 from bot.refusals import HELD, Hindrance, split_trouble
-from bot.text import At, Code, Plural, Text, Words
+from bot.text import At, Code, Plural, Text, Words, changed
 
 PATIENCE: Final = timedelta(seconds=1.5)
 """How long an answer waits to see whether its messages could be posted."""
@@ -26,6 +27,14 @@ _LOOK: Final = 0.05
 """Seconds between two checks."""
 _POSTED: Final = Text("Posted:")
 """An answer that says so is corrected, until a message has arrived."""
+_ONLY_SAVED: Final = {
+    "Objection posted: “{reason}”": Text("Objection saved, but not posted yet: “{reason}”", reason=""),
+    "Objection posted, without your name: “{reason}”": Text(
+        "Objection saved without your name, but not posted yet: “{reason}”", reason=""
+    ),
+    "Comment posted: “{reason}”": Text("Comment saved, but not posted yet: “{reason}”", reason=""),
+}
+"""The same for what is posted by editing a card. It counts all the same, so the rest of the answer stays."""
 _IN_VAIN: Final = (Hindrance.NO_CHANNEL, Hindrance.POSTS_ONLY, Hindrance.ARCHIVED, Hindrance.UNFIT)
 
 
@@ -40,14 +49,19 @@ async def with_delivery(
     in_channels = [post for post in due if not places[post].is_private]
 
     # An answer that would say "Posted" rather comes late than says less than we will know in a moment.
-    says_posted = any(map(_says_posted, reply.blocks))
+    edits = {post for post in in_channels if post.is_edit}
+    says_posted = bool(edits) or any(map(_says_posted, reply.blocks))
     by, channels_by = began + patience, began + patience * (3 if says_posted else 1)
 
-    def look(tx: T) -> tuple[list[Outage], list[Unposted], bool]:
+    def look(tx: T) -> tuple[list[Outage], dict[Post, Unposted], bool]:
         away = [each for each in tx.outages() if any(post.address.startswith(each.place) for post in due)]
-        unposted = [each for post in in_channels if (each := tx.unposted(post))]
+        unposted = {
+            post: each
+            for post in in_channels
+            if (each := tx.unposted(post)) and (_outage_of(each, away) or not _rests(each, clock.now()))
+        }
         private = (tx.unposted(post) for post in due if places[post].is_private)
-        is_open = is_tried(unposted, channels_by) or is_tried(private, by)
+        is_open = is_tried(unposted.values(), channels_by) or is_tried(private, by)
         return away, unposted, is_open and not away
 
     def is_tried(messages: Iterable[Unposted | None], end: datetime) -> bool:
@@ -64,8 +78,31 @@ async def with_delivery(
     except Unavailable:
         return reply  # What it says was stored.
     if not patience:
-        unposted = [each for each in unposted if each.trouble or each.held or _outage_of(each, away)]
-    return with_unposted(reply, unposted, away, clock.now(), everywhere=len(unposted) == len(in_channels))
+        unposted = {
+            post: each
+            for post, each in unposted.items()
+            if each.trouble or each.held or _outage_of(each, away)
+        }
+    if edits and edits <= unposted.keys():
+        blocks = (
+            replace(block, text=_only_saved(block.text)) if isinstance(block, Paragraph) else block
+            for block in reply.blocks
+        )
+        reply = replace(reply, blocks=tuple(blocks))
+    everywhere = unposted.keys() == set(in_channels)
+    return with_unposted(reply, [*unposted.values()], away, clock.now(), everywhere=everywhere)
+
+
+def _rests(edit: Unposted, at: datetime) -> bool:
+    """Its card was edited a moment ago, so the channel takes edits. Nobody should wait for the next one."""
+    return edit.may_rest and edit.until is not None and at < edit.until <= at + CARD_REST
+
+
+def _only_saved(words: Words) -> Words:
+    if not isinstance(words, Text):
+        return words
+    args = {name: _only_saved(arg) if isinstance(arg, Text) else arg for name, arg in words.args.items()}
+    return changed(_ONLY_SAVED.get(words.source, words), args)
 
 
 def with_unposted(

@@ -2,8 +2,16 @@
 
 from __future__ import annotations
 
+import asyncio
+from dataclasses import replace
+from typing import Any
 from zoneinfo import ZoneInfo
 
+import pytest
+
+from adapters.slack.lookout import Channels
+from adapters.slack.names import Names
+from bot.jobs.lookout import Lookout
 from tests.adapters.discord import double, payloads
 from tests.adapters.discord.conftest import town
 from tests.adapters.discord.town import Town
@@ -188,6 +196,51 @@ async def test_a_role_that_was_deleted_unheard_costs_no_member_and_a_rate_limit_
     discord.requests.clear()
     assert "You voted yes." in await scene.says("ben", "vote P-1 yes", private=True)
     assert sum("/guilds/" in each.path for each in discord.requests) == 1, "one request comes first"
+
+
+async def test_who_presses_before_we_know_that_the_role_was_deleted_gets_their_place_back(town: Town) -> None:
+    scene, discord = await OnDiscord(town).open(), town.discord
+    await tea(scene, by_role=True)
+    scene.put("eve", here=True, role=False)
+    await scene.votes("eve", 1)
+    await scene.passes(minutes=1)
+    discord.guild["roles"] = [role for role in discord.guild["roles"] if role["id"] != NGO]
+    scene.put("ben", here=True, role=False)
+    await scene.votes("ben", 1)
+    await scene.passes(minutes=1)
+    assert "You voted yes." in await scene.votes("ben", 1)
+    assert await scene.votes("eve", 1) == "You no longer have your role in Tea.", "she lost it before"
+
+
+async def test_who_lost_the_role_does_not_vote_from_another_server(town: Town) -> None:
+    scene = await OnDiscord(town).open()
+    await tea(scene, by_role=True)
+    ben, eve = (replace(town.person(name), guild="999000000000000001") for name in ("ben", "eve"))
+    await eve.uses("wg", line="vote P-1 yes group:Tea")
+    details = await eve.uses("wg", line="poll show P-1 group:Tea")
+    for name in ("ben", "eve"):
+        scene.put(name, here=True, role=False)
+    refused = "You no longer have your role in Tea."
+    assert (await ben.uses("wg", line="vote P-1 yes group:Tea")).text == refused
+    assert (await eve.presses("Take my vote back", details.data)).text == refused
+
+
+async def test_a_fault_of_ours_does_not_end_the_looks(rig: Rig, caplog: pytest.LogCaptureFixture) -> None:
+    class Stumbling(Lookout[Any]):
+        tries = 0
+
+        async def look(self) -> None:
+            self.tries += 1
+            if self.tries > 3:
+                goes_on.set()
+            else:
+                raise ValueError
+
+    goes_on, place = asyncio.Event(), Channels(rig.workspaces, Names(rig.workspaces))
+    running = asyncio.create_task(Stumbling(rig.app.engine, rig.app.clock, place).run(0))
+    await asyncio.wait({running, asyncio.create_task(goes_on.wait())}, return_when=asyncio.FIRST_COMPLETED)
+    assert running.cancel()
+    assert "a look failed" in caplog.text
 
 
 async def test_many_are_asked_for_by_their_ids_and_who_is_missing_once_more(town: Town) -> None:

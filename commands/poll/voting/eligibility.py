@@ -27,7 +27,7 @@ from commands.poll.voting.turnout import asked_at, with_turnout
 from storage import news
 from storage.groups import groups, links, marks, seats
 from storage.person import erased_accounts
-from storage.polls import alternates, ballots, objections, parts, polls, rolls, secret_ballots
+from storage.polls import alternates, ballots, objections, parts, polls, rolls, secret_ballots, speakers
 from storage.polls.alternates import OffReason, ReplacedMember
 from storage.polls.polls import Poll
 from storage.session import Session
@@ -176,6 +176,10 @@ def _admit(call: Call[Session], event: MembersChanged) -> None:
                 continue
             admitted.append(place)
             if is_counted:
+                kept = [
+                    mark.mark for mark in marks.of_group(tx, group.id) if places.free[mark.stakeholder] > 0
+                ]
+                speakers.limit_roles(tx, poll.id, seat.number, kept)
                 places.free[seat.stakeholder] -= 1
                 continue
             size = now.get(place.stakeholder) or RollSize(place.stakeholder, 0, 0)

@@ -13,8 +13,11 @@ from datetime import timedelta
 from typing import Final
 
 from bot.feature import Call
+from bot.people import Stage
 from bot.place_events import RolesCounted, StakeholderChosen
 from bot.record.chain import Canonical
+from bot.text import Text, Usual, Words
+from bot.text.phrases import lines
 from commands.poll.details import open_polls, roll_as_json, roll_of
 from commands.poll.managing import add_entry
 from commands.poll.rules.terms import (
@@ -65,13 +68,26 @@ def roles_counted(call: Call[Session], event: RolesCounted) -> None:
             awaited.tell_asker_when_complete(call, poll)
 
 
-def stakeholder_chosen(call: Call[Session], event: StakeholderChosen) -> None:
+def stakeholder_chosen(call: Call[Session], event: StakeholderChosen) -> Words | None:
     """What they voted counts for the other stakeholder group now. If they were counted in both, they take the place
-    that was kept for them there."""
-    tx, stakeholder = call.tx, event.stakeholder
+    that was kept for them there. Returns in which polls nothing changes, because they took the role later."""
+    tx, stakeholder, unchanged = call.tx, event.stakeholder, []
     for poll in open_polls(tx, call.group.id):
         place = rolls.by_number(tx, poll.id, event.participant)
         if place is None or rolls.seat_on_roll(tx, poll.id, event.participant) is None:
+            continue
+        if place.stakeholder == stakeholder:
+            continue
+        if call.group.stage is not Stage.FORMING and event.role not in speakers.roles_in(
+            tx, poll.id, place.number
+        ):
+            unchanged.append(
+                Text(
+                    "{poll} opened before you had this role. There you still represent: {stakeholder}.",
+                    poll=poll.short,
+                    stakeholder=Usual(place.stakeholder),
+                )
+            )
             continue
         speakers.move(tx, poll.id, event.participant, stakeholder)
         roll, places = (
@@ -85,3 +101,4 @@ def stakeholder_chosen(call: Call[Session], event: StakeholderChosen) -> None:
         polls.change(tx, poll.id, roll=roll_as_json(roll), marks=str(places))
         new: dict[str, Canonical] = {"participant": event.participant, "stakeholder": stakeholder}
         add_entry(call, poll, "poll.spoke", None, new)
+    return lines(*unchanged) if unchanged else None

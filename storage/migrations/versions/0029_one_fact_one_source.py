@@ -40,7 +40,8 @@ def ask_platforms_about_people() -> None:
     """What platforms say of people and accounts is kept. Looks belong to channels. Who is gone is not `pending`."""
     for column in ("heard_locale", "heard_zone"):
         op.add_column("person", sa.Column(column, sa.String(), server_default="", nullable=False))
-    op.add_column("account", sa.Column("roles", sa.Text(), server_default="[]", nullable=False))
+    for name in ("account", "roll"):
+        op.add_column(name, sa.Column("roles", sa.Text(), server_default="[]", nullable=False))
     for column in ("lost_role", "by_mail"):
         op.add_column("seat", sa.Column(column, sa.Boolean(), server_default=sa.false(), nullable=False))
     for column in ("look_at", "looked_at"):

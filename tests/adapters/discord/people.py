@@ -86,6 +86,7 @@ class Somebody:
     """Of the server, where they are now."""
     forum: str = ""
     """Where that is a post: in which forum."""
+    guild: str = payloads.GUILD
 
     @property
     def user(self) -> dict[str, Any]:
@@ -181,7 +182,7 @@ class Somebody:
                 if self.forum
                 else {**payload["channel"], "id": self.channel}
             )
-            payload |= {"channel_id": self.channel, "channel": here}
+            payload |= {"guild_id": self.guild, "channel_id": self.channel, "channel": here}
         return payload
 
     def _command(self, path: str, given: dict[str, Any]) -> dict[str, Any]:

@@ -157,6 +157,19 @@ async def test_what_automod_blocks_is_not_posted(town: Town, ana: Somebody) -> N
     await town.shows("Shall we meet?")
 
 
+async def test_an_objection_that_its_card_cannot_show_is_saved_and_not_posted(
+    town: Town, ana: Somebody
+) -> None:
+    await ana.uses("poll", question="Shall we meet?")
+    assert "Comment posted: “Fine”" in (await ana.uses("wg", line='comment P-1 "Fine"')).text
+    await town.settles()
+    refused = {"message": "Missing Access", "code": 50001}
+    town.discord.faults.append(Fault(POSTS, 403, body=refused, method="PATCH"))
+    told = (await ana.uses("wg", line='object P-1 "Too early"')).text
+    assert told.startswith("Objection saved, but not posted yet: “Too early”")
+    assert f"I may not write in <#{payloads.HOME}>." in told
+
+
 async def test_a_card_that_a_moderator_deleted_is_posted_again_when_that_is_wanted(
     town: Town, ana: Somebody
 ) -> None:
