@@ -230,7 +230,7 @@ async def test_cancelled(world: World) -> None:
         "closed": "Tue 1 Dec",
         "id": "P-1",
     }
-    as_in_book("poll-cancelled", world.card("P-1"), **said)
+    as_in_book("poll-cancelled", world.card("P-1"), reason=why, **said)
     assert why in (await people[1].says("/poll P-1")).text
 
 
