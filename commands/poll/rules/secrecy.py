@@ -61,7 +61,11 @@ def without_small_numbers(result: Result) -> Result:
     hidden = {line.stakeholder for line in lines if line.withheld}
     verdict = result.verdict
     if verdict.case is Case.GROUPS_AGAINST and not hidden.isdisjoint(verdict.groups):
-        verdict = replace(verdict, groups=())
+        # "Yes: 3. No: 1." beside a turnout of three and one would tell in which of them the majority was missing.
+        verdict = replace(verdict, groups=(), yes=0, no=0, abstained=0)
+        overall = replace(result.overall, counts=(), withheld=True)
+        lines = tuple(replace(line, counts=(), withheld=True) if line.voted else line for line in lines)
+        return replace(result, lines=lines, merged=None, overall=overall, verdict=verdict)
     return replace(result, lines=lines, merged=together, verdict=verdict)
 
 
