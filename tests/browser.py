@@ -18,7 +18,7 @@ from contextlib import asynccontextmanager, contextmanager
 from pathlib import Path
 
 import pytest
-from axe_playwright_python.async_playwright import Axe
+from axe_playwright_python.base import AXE_SCRIPT
 from playwright.async_api import Browser as Chromium
 from playwright.async_api import Page, expect
 
@@ -31,16 +31,21 @@ expect.set_options(timeout=1000 * _PATIENCE)
 _UNUSED = (
     "WebUIOmniboxPopup", "WebUIOmniboxAimPopup", "WebUIOmniboxFullPopup", "InitialWebUI", "PreloadTopChromeWebUI",
     "SpareRendererForSitePerProcess", "Translate", "OptimizationHints", "MediaRouter",
+    "RenderDocument",
 )  # fmt: skip
 _OPTIONS = (
     "--headless=new", "--disable-gpu", "--disable-dev-shm-usage", "--no-first-run", "--hide-scrollbars",
     # What Chromium loads for a person, and not for a page, is half of its work.
     "--no-startup-window", "--disable-background-networking", "--disable-component-update", "--disable-extensions",
     "--disable-component-extensions-with-background-pages", "--disable-default-apps", "--disable-sync",
-    "--disable-field-trial-config", "--disable-breakpad",
+    "--disable-field-trial-config", "--disable-breakpad", "--disable-software-rasterizer",
     "--js-flags=--max-opt=1",  # No script runs long enough to gain from being optimised.
     f"--disable-features={','.join(_UNUSED)}",
 )  # fmt: skip
+_FAULTS = """
+axe.run({resultTypes: ["violations"]}).then(found =>
+    found.violations.flatMap(rule => rule.nodes.map(node => `${rule.id}: ${node.html.slice(0, 200)}`)))
+"""
 
 
 @frozen
@@ -66,12 +71,11 @@ class Browser:
 
 async def faults(page: Page) -> list[str]:
     """What axe-core finds wrong with the page for people who see, hear or move differently."""
-    found = await Axe().run(page)
-    return [
-        f"{each['id']}: {node['html'][:200]}"
-        for each in found.response["violations"]
-        for node in each["nodes"]
-    ]
+    # As a script, and not by `page.evaluate`, Chromium compiles it once for all pages.
+    session = await page.context.new_cdp_session(page)
+    await session.send("Runtime.evaluate", {"expression": AXE_SCRIPT})
+    await session.detach()
+    return list(await page.evaluate(_FAULTS))
 
 
 async def overflow(page: Page) -> int:
@@ -84,7 +88,8 @@ async def overflow(page: Page) -> int:
 @contextmanager
 def running(folder: Path) -> Iterator[str]:
     """Chromium in the background; gives the address where it is driven. Skips or fails the test where there is none."""
-    program = shutil.which("chromium")
+    # The shell is Chromium without its menus and bars, which are half of the work.
+    program = shutil.which("chromium-headless-shell") or shutil.which("chromium")
     if program is None:
         if os.environ.get(REQUIRED) == "1":
             pytest.fail(f"There is no chromium on the PATH, and {REQUIRED}=1 asks for it.", pytrace=False)

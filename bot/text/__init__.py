@@ -146,7 +146,7 @@ class Text:
         return (_text, (self.source, dict(self.args), self.context))
 
     def __hash__(self) -> int:
-        return hash(self.source)
+        return hash((self.source, frozenset(self.args.items())))
 
 
 def _text(source: str, args: dict[str, Arg], context: str) -> Text:
@@ -179,7 +179,7 @@ class Plural:
         object.__setattr__(self, "args", MappingProxyType({"n": n, **args}))
 
     def __hash__(self) -> int:
-        return hash((self.one, self.n))
+        return hash((self.one, self.n, frozenset(self.args.items())))
 
 
 Arg = (

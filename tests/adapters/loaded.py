@@ -65,20 +65,24 @@ class Started:
         self._line.close()
 
 
-class Loaded:
-    """Starts the program; there is one for each process of a test run."""
+def serve(address: Path, environment: Mapping[str, str]) -> subprocess.Popen[bytes]:
+    """Starts the process that waits at this socket. It loads when it is first asked, and ends with its input."""
+    with socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET) as door:
+        door.bind(str(address))
+        door.listen()
+        return subprocess.Popen(
+            [sys.executable, "-m", "tests.adapters.loaded", str(door.fileno())],
+            cwd=address.parent, env=environment, stdin=subprocess.PIPE, pass_fds=[door.fileno()],
+            start_new_session=True,
+        )  # fmt: skip
 
-    def __init__(self, folder: Path, environment: Mapping[str, str]) -> None:
-        self._address = str(folder / "door")
+
+class Loaded:
+    """Starts the program through the process at this socket, which has this environment."""
+
+    def __init__(self, address: Path, environment: Mapping[str, str]) -> None:
+        self._address = str(address)
         self._environment = environment
-        with socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET) as door:
-            door.bind(self._address)
-            door.listen()
-            self._process = subprocess.Popen(
-                [sys.executable, "-m", "tests.adapters.loaded", str(door.fileno())],
-                cwd=folder, env=environment, stdin=subprocess.PIPE, pass_fds=[door.fileno()],
-                start_new_session=True,
-            )  # fmt: skip
 
     def can_be(self, environment: Mapping[str, str]) -> bool:
         """Whether an interpreter would start alike in this environment."""
@@ -97,9 +101,6 @@ class Loaded:
         message = json.dumps({"words": words, "folder": str(folder), "environment": dict(environment)})
         socket.send_fds(line, [message.encode()], streams)
         return Started(line, json.loads(line.recv(_LONGEST)))
-
-    def end(self) -> None:
-        self._process.communicate()
 
 
 # The process that waits
@@ -206,8 +207,10 @@ def _leave(codes: list[int]) -> None:
 if __name__ == "__main__":
     _codes: list[int] = []
     atexit.register(_leave, _codes)
-    _load()
     with socket.socket(fileno=int(sys.argv[1])) as _door:
+        if 0 in select.select([0, _door.fileno()], [], [])[0]:
+            sys.exit()
+        _load()
         _words = _serve(_door)
     from bot.app.cli import main
 

@@ -16,12 +16,13 @@ from pathlib import Path
 from typing import IO, Any
 
 from bot.frozen import frozen
-from tests.adapters.loaded import Loaded, Started
+from tests.adapters.loaded import Loaded, Started, serve
 
 ROOT = Path(__file__).parent.parent.parent
 WORDS = [sys.executable, "-m", "bot"]
 LONGEST = 600
 """Seconds: only a program that hangs takes so long, however slow the machine is."""
+_SOCKET = "TEST_PROGRAM_SOCKET"
 
 
 def free_port() -> int:
@@ -99,13 +100,21 @@ def piped(*words: str | Path, folder: Path, terminal: int | None = None, **more:
                 process.finish(LONGEST)
 
 
+def share_loaded() -> None:
+    """This process, and the workers that it starts from now on, copy the same loaded program."""
+    folder = tempfile.TemporaryDirectory(prefix="convenor-")
+    address = Path(folder.name, "door")
+    atexit.register(folder.cleanup)
+    atexit.register(serve(address, environment(address.parent)).communicate)
+    os.environ[_SOCKET] = str(address)
+
+
 @cache
 def _loaded() -> Loaded:
-    folder = tempfile.TemporaryDirectory(prefix="convenor-")
-    loaded = Loaded(Path(folder.name), environment(Path(folder.name)))
-    atexit.register(folder.cleanup)
-    atexit.register(loaded.end)
-    return loaded
+    if _SOCKET not in os.environ:
+        share_loaded()
+    address = Path(os.environ[_SOCKET])
+    return Loaded(address, environment(address.parent))
 
 
 def convenor(

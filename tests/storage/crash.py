@@ -131,7 +131,8 @@ def born(url: str, folder: Path, life: int) -> int:
 def main(url: str, folder: Path, instances: int, pauses: list[float]) -> None:
     """On a busy machine short lives end before they have begun: then longer ones follow."""
     Database.folder = folder
-    import_module("apscheduler.schedulers.asyncio")  # Once for all lives.
+    for module in ("apscheduler.schedulers.asyncio", "psycopg", "sqlalchemy.dialects.postgresql"):
+        import_module(module)  # Once for all lives.
     gc.freeze()
     lives, living = count(), deque[int]()
     for number, seconds in enumerate((*pauses, *LONGER)):
