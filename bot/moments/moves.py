@@ -23,7 +23,7 @@ _LETTER: Final = r"[^\W\u3400-\u9fff]"
 """Of a script with blanks between its words."""
 _WAYS: Final = (
     rf"(?<!{_LETTER})(?:(?P<later>{{later}}|back|after$|^\+)|(?P<earlier>{{earlier}}|sooner|before$|^-)"
-    rf"|(?P<longer>{{longer}})|(?P<shorter>{{shorter}}))(?:(?<=[+-])|(?!{_LETTER}))"
+    rf"|(?P<longer>{{longer}})|(?P<shorter>{{shorter}})|(?P<either>forwards?))(?:(?<=[+-])|(?!{_LETTER}))"
 )
 _BEFORE_LENGTH: Final = r"^(?:it by|it|{by}|{to}|{for}|{of}|{in})(?:\s+|(?<=['’]))"
 _TO: Final = (
@@ -48,6 +48,13 @@ def changes_date(phrase: str) -> bool:
 def is_move(phrase: str) -> bool:
     """Whether `Move` reads it."""
     return changes_date(phrase) or read_period(_new_date(phrase)) is not None
+
+
+def number_in(phrase: str) -> int:
+    """`5` of `it to 5`, which may be an hour or a day of the month. 0 for all else."""
+    found = pattern(_TO).fullmatch(phrase)
+    number = found["new"] if found else phrase
+    return int(number) if re.fullmatch(r"1?\d|2[0-3]", number) else 0
 
 
 def _shift(phrase: str) -> tuple[str, Span] | None:
@@ -95,7 +102,12 @@ class Move:
 
     def _periods(self, typed: str) -> Iterator[Period]:
         if shift := _shift(typed):
-            yield self._shifted(*shift)
+            way, span = shift  # To some "forward" is earlier, to others later.
+            ways = ("earlier", "later") if way == "either" else (way,)
+            yield from (self._shifted(each, span) for each in ways)
+            return
+        if self.minutes and (number := number_in(typed)):
+            yield from (Period(at.isoformat()) for at in self._with_number(number))
             return
         until = pattern(_UNTIL).fullmatch(typed) if self.minutes else None
         if until and lacks_day(until["end"]):
@@ -111,6 +123,15 @@ class Move:
             if not self.minutes:
                 return
         yield from (Period(start, period.minutes) for start in starts)
+
+    def _with_number(self, number: int) -> Iterator[datetime]:
+        """Its day at this hour, or its hour on this day of the month."""
+        for hour in (number, number + 12):
+            if 6 < hour < 24:
+                yield local(self._wall.replace(hour=hour, minute=0), self.zone)
+        today = self.now.astimezone(rules_of(self.zone)).date()
+        days = (today + timedelta(days=ahead) for ahead in range(1, 32))
+        yield self._on(next(day for day in days if day.day == number))
 
     def _shifted(self, way: str, span: Span) -> Period:
         sign = -1 if way in ("earlier", "shorter") else 1

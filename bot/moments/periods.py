@@ -28,6 +28,13 @@ _PASTED: Final = (
 """What calendars write around a date."""
 _LENGTH_LAST: Final = r" for \d+ ?[a-z]+$"
 """The grammar of dates would add it to the date."""
+_IN_FIGURES: Final = (
+    (r"\b(?:noon|midday)\b", "12pm"),
+    (r"\bmidnight\b", "12am"),
+    (r"(?:(?<=\w )|(?=\d{3,4}-\d{3,4}$))([01]?\d|2[0-3])([0-5][05])(?=$|-| for | to )", r"\1:\2"),
+    (r"(?<=:\d\d-)([01]?\d|2[0-3])([0-5][05])\b", r"\1:\2"),
+)
+"""Hours as `_CLOCK` reads them: "noon to 1", "thursday 1530"."""
 _NOON: Final = 12 * 60
 _LAST_SMALL_HOUR: Final = 6
 """Up to this one, an hour without am or pm is in the afternoon."""
@@ -53,6 +60,8 @@ def read_period(typed: str) -> Period | None:
     folded = fold(typed)
     if is_time(typed) and not re.search(_LENGTH_LAST, folded):
         return Period(typed)
+    for spelling, instead in _IN_FIGURES:
+        folded = re.sub(spelling, instead, folded)
     for hours in pattern(_HOURS).finditer(folded):
         begins, minutes = _from_to(hours.groups()[:4], hours.groups()[4:])
         start = " ".join(f"{folded[: hours.start()]} {begins} {folded[hours.end() :]}".split())
@@ -63,7 +72,7 @@ def read_period(typed: str) -> Period | None:
         start, length = " ".join(words[:place]), " ".join(words[place:])
         if is_duration(length) and is_time(start):
             return Period(start, minutes_in(length))
-    return Period(typed) if is_time(typed) else None
+    return next((Period(each) for each in (typed, folded) if is_time(each)), None)
 
 
 def _from_to(first: tuple[str | None, ...], last: tuple[str | None, ...]) -> tuple[str, int]:

@@ -392,8 +392,8 @@ class _Line:
         """What is needed takes the words that fit its kind, wherever they are, else the next word. The text takes
         what is in quotes, or what remains."""
         counts = loose[0].text.isdecimal() and self._placer.begins_value(loose)  # `edit 90 minutes`
-        if loose[-1].text.isdecimal() and not loose[-1].quoted and self._placer.for_time(joined(loose)):
-            counts = True  # `edit friday 4`
+        if loose[-1].text.isdecimal() and not loose[-1].quoted:  # `edit friday 4`, `edit length 45`
+            counts = counts or bool(self._placer.for_time(joined(loose))) or self._is_length(loose)
         if (
             len(waiting) == 1
             and waiting[0].required
@@ -419,6 +419,9 @@ class _Line:
         if left and (needed := self._needed(with_ids=text is None)) is not None and needed is not text:
             self._given[needed.name], left = joined(left), []  # It does not fit, and is told so.
         self._left += left
+
+    def _is_length(self, words: Sequence[Word]) -> bool:
+        return len(words) == 2 and "lasts" in (words[0].text, *self._spec.also_called(words[0].text))
 
     def _needed(self, *, with_ids: bool = False) -> Param | None:
         """The first parameter that is required and has no value yet."""

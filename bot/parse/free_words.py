@@ -11,7 +11,7 @@ from collections.abc import Callable, Sequence
 from itertools import takewhile
 from typing import Final
 
-from bot.commands import Flag, Lines, Many, Moment, Record
+from bot.commands import Flag, Length, Lines, Many, Moment, Record
 from bot.moments.checks import (
     BOUNDS,
     OF,
@@ -25,6 +25,8 @@ from bot.moments.checks import (
     lacks_day,
 )
 from bot.moments.chosen_zones import chosen_zone
+from bot.moments.lengths import minutes_in
+from bot.moments.moves import number_in
 from bot.moments.periods import Period, read_period
 from bot.parse.lists import read_list
 from bot.parse.spec import GROUP, SURE, Param, Spec
@@ -191,15 +193,15 @@ class WordPlacer:
         if (param := self._spec.called(name)) is not None:
             return param if param.name not in self.given else None
         names = self._spec.also_called(name)
+        names = ("lasts",) if "lasts" in names else names  # `length` is also a name for an end.
         return self.only(anything, lambda param: param.name in names) if names else None
 
     def _is_named(self, phrase: str) -> bool:
         """Whether a phrase is such a name and a value for it: `closes friday`, `quorum 3`."""
         name, _, value = phrase.partition(" ")
-        param = self._for_name(Word(name)) if value else None
-        return (
-            param is not None and not isinstance(param.kind, Record) and is_value(param, value.strip(MARKS))
-        )
+        if not value or (param := self._for_name(Word(name))) is None:
+            return False
+        return not isinstance(param.kind, Record) and is_value(param, value.strip(MARKS))
 
     def length(self, param: Param, words: Sequence[Word]) -> int:
         """How many of the first words are a value of this parameter. 0 where they are none, or any words would be."""
@@ -257,6 +259,9 @@ class WordPlacer:
     def place(self, words: Sequence[Word], *, names: bool = True) -> list[Word]:
         """Gives each word to the parameter that it fits. Returns those that fit none, or several. `names`: any words
         may be the name of a thing, or the only text of a command."""
+        if number_in(joined(words)) and bare(words) == words and (new := self.only(moves, takes_rhythm)):
+            self.given[new.name] = joined(words)  # `meeting edit 3`: it is asked what the number is.
+            return []
         left: list[Word] = []
         place = 0
         while place < len(words):
@@ -494,8 +499,8 @@ class WordPlacer:
             skipped = len(rest) > 1 and rest[0].text.casefold() in OF  # `move friday because of the holiday`
             rest = rest[skipped:]
             taken = taken or len(bare(rest, mentions=False))
-        elif param.name == "link":
-            taken = taken or int(self._for_setting(rest[0].text) is param)
+        elif not taken and (param.name == "link" or isinstance(param.kind, Length)):
+            taken = int(self._for_setting(rest[0].text) is param or minutes_in(rest[0].text) is not None)
         if not taken:
             return 0
         whole = phrase_of(words[: taken + 1])  # `by 2 days` is more than `2 days`.

@@ -162,6 +162,9 @@ BEFORE_IDS: Final = one_of("on in for to of about a the my poll vote action")
 """Words before a short id: `vote yes on poll P-1`."""
 POLITE: Final = one_of("sorry please pls thanks oops unfortunately")
 """They change nothing."""
+BEGINS_REASON: Final = one_of("no not nobody because since too already sorry obsolete duplicate we i")
+"""Behind a verb they say why, and name nothing."""
+LATE: Final = r"(?:(?:i|i['’]?(?:ll|m)|am|will|may|might|be|running|a|bit|little|\d+ ?(?:min\w*)?) )*late\b.*"
 LITTLE_WORDS: Final = one_of("a an the my our me all")
 """Words between a verb and its thing."""
 _OURS: Final = {word: ours for ours, words in _FIRST for word in words.split(", ")}
@@ -189,6 +192,7 @@ _NAMES: Final[tuple[tuple[tuple[str, ...], str], ...]] = (
     (("about",), "title"),
     (("options", "choice"), "options option choices choice answers answer vote"),
     (("parts",), "sections chapters clauses items recommendations"),
+    (("lasts",), "length duration"),
     (("link",), "url href zoom jitsi webex"),
     (("zone",), "tz timezone time_zone"),
     (("language",), "lang locale"),

@@ -279,7 +279,8 @@ class TextTrimmer(WordPlacer):
         if text.name not in CONTENT or not isinstance(text.kind, Line):
             return False
         end = len(words) - 1 if is_mention(words[-1]) else 0
-        if not end and self._spec.is_about_thing:
+        is_numbered = re.fullmatch(r"\S+ (?:the )?\d+(?:st|nd|rd|th)", typed)  # `topic remove 2nd`
+        if not end and self._spec.is_about_thing and not is_numbered:
             starts = range(max(1, len(words) - LONGEST_DATE), len(words))
             end = next((start for start in starts if is_date(phrase_of(words[start:]))), 0)
         return is_mention(words[0]) or (end > 0 and words[end - 1].text.casefold() not in _JOINS)

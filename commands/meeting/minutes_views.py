@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from datetime import datetime
 from itertools import groupby
 from typing import Final
 
 from bot.blocks import Block, Button, Buttons, Heading, Paragraph, Small, State, Tone
 from bot.frozen import frozen
 from bot.reports import Result
-from bot.text import Bold, Code, Day, Plural, Text, Usual, Words, listing, verbatim
+from bot.text import Bold, Code, Day, Deadline, Plural, Text, Usual, Words, listing, verbatim
 from bot.text.phrases import labelled, lines, marked, said, who
 from bot.text.seat_words import capital
 from commands.meeting import views
@@ -41,6 +42,8 @@ class Minutes:
     topics: Sequence[Topic]
     is_led: bool
     """Whether somebody went through the topics. Else nobody knows which were reached."""
+    ended_at: datetime | None
+    """When somebody ended it. Where the clock did, nobody knows when people left."""
     happened: Sequence[Happened]
     there: Sequence[Presence]
     excused: Sequence[str]
@@ -160,8 +163,14 @@ class Minutes:
         if self.excused:
             yield _named(Text("Excused:"), [*map(who, self.excused)])
 
+    def _hours(self) -> Words:
+        began = Deadline(self.meeting.starts_at)
+        if self.ended_at is None:
+            return Text("Began {began}.", began=began)
+        return Text("Began {began}. Ended {ended}.", began=began, ended=Deadline(self.ended_at))
+
     def parts(self) -> Sequence[Words]:
-        """The title, decisions and actions, each topic, and who was there."""
+        """The title, decisions and actions, each topic, when it was, and who was there."""
         if self.is_empty:
             return views.title(self.meeting, self.group), Text("Did not take place.")
         return self.approved or (
@@ -170,7 +179,7 @@ class Minutes:
             *_section(Text("Actions"), self._results(Result.ACTION)),
             *self._topics(),
             *_section(Text("Also during that time"), self._below(ELSEWHERE)),
-            lines(*self._people()),
+            lines(self._hours(), *self._people()),
         )
 
     def text(self) -> Words:
