@@ -41,9 +41,10 @@ async def test_a_meeting_from_its_plan_to_its_minutes(world: World) -> None:
     await ben.says("/meeting take M-1 end")
     as_in_book("minutes-reply", world.card("Minutes:"))
     await ana.says("/meeting show M-1")
+    hour = "Thursday 17 December 2026, 14:00 UTC"
     as_in_book(
         "meeting-minutes", world.answer, day="Thu 17 Dec", due="Fri 18 Dec", text="Write to the schools",
-        reply="We add them", **KNOWN,
+        reply="We add them", began=hour, ended=hour, **KNOWN,
     )  # fmt: skip
 
 
