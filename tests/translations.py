@@ -13,7 +13,6 @@ import sys
 from collections.abc import AsyncIterator, Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import replace
-from functools import cache
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
@@ -103,17 +102,11 @@ class Seen(PlainMarkup):
         return self.typed(text)
 
 
-@cache
-def template() -> Catalog:
-    """Finding all texts takes seconds. Do not change what it returns."""
-    return all_texts()
-
-
 class MadeUp:
     """Where Convenor also speaks the made-up language. `texts` are all texts by their numbers."""
 
     def __init__(self, folder: Path) -> None:
-        said = [message for message in template() if message.id]
+        said = [message for message in all_texts() if message.id]
         self.texts = [entry(message) for message in said]
         self.read: dict[Entry, str] = {}
         """Those that people read, in that order, each with what first led to it."""

@@ -51,7 +51,10 @@ class Readings:
 
     def of_voter(self, languages: Iterable[str]) -> str:
         """The digest for somebody who reads these languages, the first one best."""
-        return next(self.current[each] for each in (*languages, EVERYBODY) if each in self.current)
+        for language in languages:
+            if language in self.current:
+                return self.current[language]
+        return self.current[EVERYBODY]
 
     def is_current(self, shown: str, languages: Iterable[str]) -> bool:
         """Whether a button with this digest still asks the same of somebody who reads these languages."""

@@ -29,10 +29,9 @@ def count(tx: Session, poll: Poll, at: datetime) -> int:
 
 def is_complete(tx: Session, poll: Poll, at: datetime) -> bool:
     """Whether the count is 0. In a large group this is faster."""
-    return (
-        not KeptPlaces.parse(poll.marks).awaited
-        and participation.last_awaited(tx, poll.id, at, poll.closes_at) is None
-    )
+    if poll.marks and KeptPlaces.parse(poll.marks).awaited:
+        return False
+    return participation.last_awaited(tx, poll.id, at, poll.closes_at) is None
 
 
 def tell_asker_when_complete(call: Call[Session], poll: Poll) -> None:
