@@ -170,6 +170,18 @@ async def test_an_objection_that_its_card_cannot_show_is_saved_and_not_posted(
     assert f"I may not write in <#{payloads.HOME}>." in told
 
 
+async def test_post_again_says_so_if_an_edit_is_blocked_again(town: Town, ana: Somebody) -> None:
+    await ana.uses("poll", question="Shall we meet?")
+    await town.settles()
+    blocked = {"message": "Message was blocked by automatic moderation", "code": 200000}
+    card = f"{POSTS}/{town.card('P-1')['id']}"
+    town.discord.faults += [Fault(card, 400, body=blocked, method="PATCH") for _ in range(2)]
+    why = "Discord blocked my message"
+    assert why in (await ana.uses("wg", line='object P-1 "Too early"')).text
+    told = await ana.uses("inbox", private=True)
+    assert why in (await ana.presses("Post again", told.data)).text
+
+
 async def test_a_card_that_a_moderator_deleted_is_posted_again_when_that_is_wanted(
     town: Town, ana: Somebody
 ) -> None:
