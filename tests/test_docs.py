@@ -345,6 +345,9 @@ _AFTER_THE_RECIPE = (
     "tests/stories/test_recipe.py",
     "tests/test_journey.py::test_what_is_done_often_passes_through_few_files",
     "tests/test_house.py::test_a_command_of_several_words_names_its_feature",
+    "tests/surfaces/test_help.py",
+    "tests/stories/test_within_reach.py",
+    "tests/storage/test_migrations.py::test_the_recipe_for_a_release_fills_every_table",
 )
 
 
@@ -372,4 +375,4 @@ def test_the_recipe_for_a_feature_works(tmp_path: Path) -> None:
         check=False,
     )
     assert ran.returncode == 0, ran.stdout + ran.stderr
-    assert "3 passed" in ran.stdout
+    assert "6 passed" in ran.stdout

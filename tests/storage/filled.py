@@ -27,6 +27,7 @@ from storage.database import Database
 from storage.groups import mailing_lists
 from storage.migrate import upgrade
 from storage.vault import StoredVault
+from tests import new_features
 from tests.stories.linking import bind, code_of
 from tests.world import World
 
@@ -43,6 +44,8 @@ async def make(path: Path) -> datetime:
         for line in lines:
             step = await perform(world.stage, line)
             assert step.ok, f"{step.by}: {step.said}\n{step.text}"
+        for example in new_features.examples():
+            await world.person("ana").says(example, "#tea")
         await _add_the_rest(world)
     finally:
         await world.stage.close()
@@ -79,7 +82,7 @@ def write(file: Path) -> None:
                 )
             }
     empty = [table for table, rows in tables.items() if len(rows) == 1]
-    assert not empty, f"Nothing is in {', '.join(empty)}: add something to filled.play."
+    assert not empty, f"Nothing is in {', '.join(empty)}: add a line to {FOLDER / 'filled.play'}."
     parts = [f'"at": {json.dumps(at.isoformat())}']
     for table, rows in tables.items():
         parts.append(
