@@ -51,10 +51,10 @@ def is_move(phrase: str) -> bool:
 
 
 def number_in(phrase: str) -> int:
-    """`5` of `it to 5`, which may be an hour or a day of the month. 0 for all else."""
+    """`5` of `it to 5`, which may be an hour, a day of the month, or minutes. 0 for all else."""
     found = pattern(_TO).fullmatch(phrase)
     number = found["new"] if found else phrase
-    return int(number) if re.fullmatch(r"1?\d|2[0-3]", number) else 0
+    return int(number) if re.fullmatch(r"\d\d?|1[258]0", number) else 0
 
 
 def _shift(phrase: str) -> tuple[str, Span] | None:
@@ -107,7 +107,7 @@ class Move:
             yield from (self._shifted(each, span) for each in ways)
             return
         if self.minutes and (number := number_in(typed)):
-            yield from (Period(at.isoformat()) for at in self._with_number(number))
+            yield from self._with_number(number)
             return
         until = pattern(_UNTIL).fullmatch(typed) if self.minutes else None
         if until and lacks_day(until["end"]):
@@ -124,14 +124,17 @@ class Move:
                 return
         yield from (Period(start, period.minutes) for start in starts)
 
-    def _with_number(self, number: int) -> Iterator[datetime]:
-        """Its day at this hour, or its hour on this day of the month."""
+    def _with_number(self, number: int) -> Iterator[Period]:
+        """Its day at this hour, or its hour on this day of the month. What is no hour may be minutes."""
+        if number > 23:
+            yield Period(self.present.isoformat(), number)
+            yield self._shifted("later", Span(seconds=number * 60))
         for hour in (number, number + 12):
             if 6 < hour < 24:
-                yield local(self._wall.replace(hour=hour, minute=0), self.zone)
+                yield Period(local(self._wall.replace(hour=hour, minute=0), self.zone).isoformat())
         today = self.now.astimezone(rules_of(self.zone)).date()
         days = (today + timedelta(days=ahead) for ahead in range(1, 32))
-        yield self._on(next(day for day in days if day.day == number))
+        yield from (Period(self._on(day).isoformat()) for day in days if day.day == number)
 
     def _shifted(self, way: str, span: Span) -> Period:
         sign = -1 if way in ("earlier", "shorter") else 1
