@@ -67,11 +67,11 @@ def menu(chosen: Turnout | None, usual: int | None = None) -> Field:
     return Field("turnout", QUESTION, Input.MENU, required=True, value=value, choices=choices)
 
 
-def number_field(given: str = "") -> Field:
-    """Its second window. `given`: what somebody wrote there before."""
-    return Field(
-        "turnout", QUESTION, required=True, hint=_NUMBER, value="" if given == "another" else given, most=40
-    )
+def number_field(given: str = "", now: Turnout | None = None) -> Field:
+    """Its second window. `given`: what somebody wrote there before. `now`: what the group has."""
+    if given == "another":
+        given = str(now.few) if now and now.few else ""
+    return Field("turnout", QUESTION, required=True, hint=_NUMBER, value=given, most=40)
 
 
 def asks_for_number(given: str) -> bool:

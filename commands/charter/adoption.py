@@ -37,8 +37,12 @@ KIND = "charter"
 
 def propose(call: Call[Session], command: Propose) -> Reply:
     """While the group is forming, the charter is adopted at once. Afterwards members decide by a poll under the old
-    one."""
+    one. The group's own number of votes stays, unless the new rules say themselves how many must vote."""
     stored, group = charters.in_force(call.tx, call.group.id), call.group
+    names_number = any(each.key == "turnout" for each in command.overrides)
+    if stored.overrides and command.preset.terms.turnout and not names_number and not call.is_undo:
+        own = (each for each in read_overrides(stored.overrides) if each.key == "turnout")
+        command = replace(command, overrides=(*command.overrides, *own))
     back = (*group.mark, ("preset", stored.preset), ("overrides", stored.overrides))
     confirm = button(_ASK, Propose.path, group.id, preset=command.preset.preset, sure="yes")
     return _change(call, command, confirm, undo(Propose.path, *(value for value in back if value[1])))
@@ -112,9 +116,9 @@ def must_have_turnout(call: Call[Session]) -> None:
 
 
 def turnout_window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
-    if turnout.asks_for_number(typed := call.request.given.get("turnout", "")):
-        return replace(form, fields=(turnout.number_field(typed),))
     terms = read_charter(charters.in_force(call.tx, call.group.id).rules).terms
+    if turnout.asks_for_number(typed := call.request.given.get("turnout", "")):
+        return replace(form, fields=(turnout.number_field(typed, terms.turnout),))
     usual = needed_now(call, turnout.USUAL, terms.methods[0]).later
     return replace(form, fields=(turnout.menu(terms.turnout, usual),))
 

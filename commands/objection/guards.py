@@ -41,7 +41,8 @@ def may_object(call: Call[Session], poll: Poll) -> None:
     if poll.state == "withdrawn":
         raise Refusal(Text("This poll was cancelled."))
     if poll.state != "open" or call.at >= poll.closes_at:
-        raise Refusal(Text("Too late: this poll closed {closed}.", closed=When(poll.closes_at)))
+        closed = min(poll.ended_at or poll.closes_at, poll.closes_at)
+        raise Refusal(Text("Too late: this poll closed {closed}.", closed=When(closed)))
 
 
 def must_be_live(call: Call[Session], objection: Objection) -> None:

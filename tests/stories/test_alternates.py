@@ -227,3 +227,14 @@ async def test_more_time_brings_back_who_is_here_before_the_new_close(world: Wor
     assert "Buy tea?" not in (await ben.says("/vote")).text
     await ana.says('/poll extend P-1 "in 9 days" "the offer came late"')
     assert "Buy tea?" in (await ben.says("/vote")).text
+
+
+async def test_a_substitute_votes_on_parts_until_the_member_does(world: World) -> None:
+    ana, ben, _, eve = await with_eve(world)
+    await ben.says("/away 3 weeks")
+    assert (await ana.says('/poll "Adopt?" "in 5 days" parts:"Names | Votes"')).ok
+    assert (await eve.says("/vote P-1 yes")).ok
+    assert (await ben.says("/vote P-1.1 no")).ok
+    assert not (await eve.says("/vote P-1.2 no")).ok
+    await world.passes(days=6)
+    assert "Yes: 0. No: 1." in (await ana.says("/poll P-1.1")).text
