@@ -11,10 +11,11 @@ from __future__ import annotations
 
 import os
 import shutil
+import signal
 import subprocess
 import time
 from collections.abc import AsyncIterator, Iterator
-from contextlib import asynccontextmanager, contextmanager
+from contextlib import asynccontextmanager, contextmanager, suppress
 from pathlib import Path
 
 import pytest
@@ -100,6 +101,7 @@ def running(folder: Path) -> Iterator[str]:
         [program, *_OPTIONS, *root, "--remote-debugging-port=0", f"--user-data-dir={folder}"],
         stdout=subprocess.DEVNULL,
         stderr=subprocess.DEVNULL,
+        process_group=0,  # Debian starts it by a script. Ending that alone would leave the browser running.
     )
     try:
         port, ends = folder / "DevToolsActivePort", time.monotonic() + _PATIENCE
@@ -109,5 +111,6 @@ def running(folder: Path) -> Iterator[str]:
             time.sleep(0.05)
         yield f"http://127.0.0.1:{port.read_text().split()[0]}"
     finally:
-        process.terminate()
+        with suppress(ProcessLookupError):
+            os.killpg(process.pid, signal.SIGTERM)
         process.wait()
