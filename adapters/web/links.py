@@ -133,7 +133,7 @@ class Links:
             if base64_encode(base64_decode(signature)) != signature.encode():
                 raise Damaged  # Other letters can mean the same bytes.
             values, made = self._signers[use].loads(written, return_timestamp=True)
-        except BadData as odd:
+        except (BadData, UnicodeEncodeError) as odd:
             raise Damaged from odd
         who = Pass(*values)
         if self._clock.now() - made > LIFE[use] + timedelta(days=who.more):
