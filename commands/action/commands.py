@@ -3,7 +3,20 @@
 from datetime import datetime
 from typing import Annotated
 
-from bot.commands import Choice, Command, Line, Lines, Menu, Moment, Record, Right, Scope, Shortcut, Whole
+from bot.commands import (
+    Begin,
+    Choice,
+    Command,
+    Line,
+    Lines,
+    Menu,
+    Moment,
+    Record,
+    Right,
+    Scope,
+    Shortcut,
+    Whole,
+)
 from bot.text import Text
 from commands.action.rules import Status
 from storage.actions import Action
@@ -21,6 +34,7 @@ class Add(Command):
     path = "action add"
     short = "action"
     title, submit = Text("New action"), Text("Add action")
+    begins = (Begin(Text("Action"), Text("Somebody does something by a day."), order=4),)
     about = Text("Add an action, or see yours")
     form = ("who", "due")
     example = Text('/action add "Draft the summary" who:@ben due:friday')
