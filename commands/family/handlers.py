@@ -1,0 +1,233 @@
+"""Joins a group to a larger one once both agree, and keeps its mandate."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from dataclasses import replace
+from datetime import datetime, timedelta
+from typing import Any
+
+from bot.addresses import ChannelRef, MessageRef
+from bot.blocks import Block, Buttons, Heading, Paragraph, button
+from bot.boundary import Form, Input, Reply
+from bot.commands import Need
+from bot.endings import changed_since, undo_step
+from bot.feature import Call
+from bot.moments.zones import ends_there
+from bot.record import chain
+from bot.record.chain import Canonical
+from bot.refusals import Refusal, in_the_past, not_allowed
+from bot.reports import Item, ReportContext
+from bot.text import Day, Text, Words
+from bot.text import Link as Hyperlink
+from bot.text.phrases import of_group
+from commands.family import views
+from commands.family.commands import Agree, End, Extend, Follow, Join, Show
+from storage import family, news, outbox, record
+from storage.family import Link, LinkBase, LinkState
+from storage.groups import groups, page, people, seats
+from storage.session import Session
+
+MONTH, WEEK, LATELY = timedelta(days=30), timedelta(days=7), timedelta(days=4)
+MOST_PARTS, MOST_PROPOSED = 24, 5
+"""Parts of one group: with it they fit into a menu. Strangers that ask to become one in a week."""
+
+
+def join(call: Call[Session], command: Join) -> Reply:
+    """The part proposes it, with the end of its mandate. Until the larger group agrees it can propose another date."""
+    tx, group, larger = call.tx, call.group, command.larger.group
+    present = family.upward(tx, group.id)
+    if present is not None and present.state == LinkState.AGREED and present.larger_id == larger.id:
+        text = Text("Your group is part of {group} already. Only that group can change the mandate.", group=larger.name)
+        raise not_allowed(text)
+    if present is not None and present.larger_id != larger.id:
+        text = Text("{said} A group is part of one other group at most.", said=views.stands(present, call.at))
+        raise Refusal(text, buttons=views.buttons(present, group.id))
+    _must_not_circle(tx, group.id, larger.id)
+    if present is None and not command.larger.is_close:
+        earlier = family.between(tx, group.id, larger.id)
+        if earlier is not None and (again := earlier.changed_at + MONTH) > call.at:
+            raise Refusal(Text("You can ask {group} again from {day}.", group=larger.name, day=Day(again)))
+        if family.proposed_since(tx, larger.id, call.at - WEEK) >= MOST_PROPOSED:
+            text = Text("Many new groups have asked {group} this week. Try again next week, or join it first.", group=larger.name)
+            raise Refusal(text)
+    until = _until(call, command.until, larger.zone) if command.until else None
+    new = LinkBase(group_id=group.id, larger_id=larger.id, state=LinkState.PROPOSED, until=until, changed_by=0, changed_at=call.at)
+    link = _save(call, new, "family.proposed")
+    coordinates = any(seat.person_id == call.person.id for seat in seats.coordinators(tx, larger.id))
+    buttons = (*(views.buttons(link, larger.id)[:1] if coordinates else ()), *views.buttons(link, group.id))
+    waits = Paragraph(Text("A coordinator there has to agree. Then its other parts see your name and can ask you."))
+    return Reply((Paragraph(views.stands(link, call.at)), waits, Buttons(buttons)))
+
+
+def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
+    """A public group is in no menu, so its name can be typed."""
+    return form.map_fields(lambda field: replace(field, input=Input.TEXT, most=200) if field.name == "larger" else field)
+
+
+def _must_not_circle(tx: Session, part_id: int, larger_id: int) -> None:
+    above = family.mandate(tx, larger_id)
+    while above is not None:
+        if above.larger_id == part_id:
+            raise Refusal(Text("A group cannot be part of one of its own parts."))
+        above = family.mandate(tx, above.larger_id)
+
+
+def _until(call: Call[Session], typed: datetime, zone: str) -> datetime:
+    if typed <= call.at:
+        raise in_the_past("until", typed)
+    until = ends_there(typed, call.reader.zone, zone)
+    return until if until > call.at else typed
+
+
+def may_agree(call: Call[Session], link: Link) -> None:
+    if link.state == LinkState.AGREED:
+        raise Refusal(views.stands(link, call.at))
+    if link.larger_id != call.group.id:
+        raise not_allowed(Text("Only {group} can agree to this.", group=link.larger))
+
+
+def agree(call: Call[Session], command: Agree) -> Reply:
+    link = command.part
+    may_agree(call, link)
+    if command.seen not in ("", views.version(link)):
+        text = Text("The date has changed. {said}", said=views.stands(link, call.at))
+        raise Refusal(text, buttons=views.buttons(link, call.group.id))
+    _must_have_room(call.tx, link)
+    link = _save(call, link.model_copy(update={"state": LinkState.AGREED}), "family.agreed")
+    return Reply((Paragraph(views.stands(link, call.at)), Buttons(views.buttons(link, call.group.id))))
+
+
+def _must_have_room(tx: Session, link: Link) -> None:
+    _must_not_circle(tx, link.group_id, link.larger_id)
+    if sum(each.state == LinkState.AGREED for each in family.parts(tx, link.larger_id)) >= MOST_PARTS:
+        raise Refusal(Text("A group has {most} parts at most. End a link first.", most=MOST_PARTS))
+
+
+def may_extend(call: Call[Session], link: Link) -> None:
+    if link.larger_id != call.group.id:
+        raise not_allowed(Text("Only {group} can change the mandate. Send it a request.", group=link.larger))
+    if link.state != LinkState.AGREED:
+        raise Refusal(views.stands(link, call.at), buttons=views.buttons(link, call.group.id))
+
+
+def extend(call: Call[Session], command: Extend) -> Reply:
+    """With a reason that both groups read, as W3C does for charters."""
+    may_extend(call, command.part)
+    changes = {"until": _until(call, command.until, call.group.zone), "reason": command.reason}
+    return _change(call, Extend, command.part, "family.extended", changes)
+
+
+def end(call: Call[Session], command: End) -> Reply:
+    """Either group ends it. Open requests stay."""
+    return _change(call, End, command.other, "family.ended", {"state": LinkState.ENDED})
+
+
+def _change(call: Call[Session], command: type[Extend | End], link: Link, entry: str, changes: Mapping[str, Any]) -> Reply:
+    now = _save(call, link.model_copy(update=changes), entry)
+    was = link.model_dump(include={"group_id", "larger_id", "state", "until", "reason"})
+    return Reply((Paragraph(views.stands(now, call.at)), Buttons(undo_step(call, command, was=was, at=call.at))))
+
+
+def restore(call: Call[Session], before: Mapping[str, Any]) -> Reply:
+    was, tx = before["was"], call.tx
+    link, present = family.between(tx, was["group_id"], was["larger_id"]), family.upward(tx, was["group_id"])
+    if link is None or (link.changed_by, link.changed_at) != (call.group.id, datetime.fromisoformat(before["at"])):
+        raise changed_since()
+    if link.state == LinkState.ENDED:
+        if present is not None:
+            raise changed_since()
+        _must_have_room(tx, link)
+    until = datetime.fromisoformat(was["until"]) if was["until"] else None
+    link = _save(call, link.model_copy(update={**was, "until": until}), "family.undone")
+    return Reply.of(views.stands(link, call.at))
+
+
+def _save(call: Call[Session], new: LinkBase, entry: str) -> Link:
+    """With an entry in the record of both groups. The coordinators of the other one are told."""
+    tx, own = call.tx, call.group.id
+    family.save(tx, new.model_copy(update={"changed_by": own, "changed_at": call.at}))
+    link = family.between(tx, new.group_id, new.larger_id)
+    assert link is not None, "it was just written"
+    facts: dict[str, Canonical] = {"part": link.part, "larger": link.larger}
+    if link.until is not None:
+        facts["until"] = chain.stamp(link.until)
+    if entry == "family.extended":
+        facts["reason"] = link.reason
+    for group_id in (own, link.other(own)):
+        record.append(tx, group_id, entry, call.at, by=call.seat.number if group_id == own else None, facts=facts)
+    _tell(call, link.other(own))
+    page.refresh(tx, link.group_id)
+    outbox.cancel_timers(tx, Follow.path, link.key)
+    if link.state == LinkState.AGREED and link.until is not None:
+        for at in (link.until - MONTH, link.until):
+            if at > call.at:
+                outbox.add_timer(tx, Follow.path, link.key, at)
+    return link
+
+
+def _tell(call: Call[Session], group_id: int) -> None:
+    for seat in seats.coordinators(call.tx, group_id):
+        news.note_for_next(call.tx, seat.person_id, call.at)
+
+
+def follow(call: Call[Session], command: Follow) -> Reply:
+    """A timer: the mandate ends in a month, or has ended."""
+    for group_id in (command.part.larger_id, command.part.group_id):
+        _tell(call, group_id)
+    page.refresh(call.tx, command.part.group_id)
+    return Reply(())
+
+
+# What people read
+
+
+def show(call: Call[Session], command: Show) -> Reply:
+    own, blocks = call.group.id, list[Block]()
+    links = family.of_group(call.tx, own, call.at)
+    for link in links:
+        blocks.append(Paragraph(views.stands(link, call.at)))
+        if call.coordinates:
+            blocks.append(Buttons(views.buttons(link, own)))
+    if not links:
+        blocks.append(Paragraph(Text("This group is not part of another one, and has no parts.")))
+    buttons = [button(Text("Show requests"), "request list", own)]
+    if call.coordinates and all(link.group_id != own for link in links):
+        buttons.append(button(Text("Become part of a group"), Join.path, own))
+    return Reply((Heading(Text("Larger group and parts")), *blocks, Buttons(tuple(buttons))))
+
+
+def on_group_page(call: Call[Session]) -> Iterable[Block]:
+    """The public learns nothing of a private group: neither its name nor its reasons."""
+    tx, own, lines = call.tx, call.group.id, list[Words]()
+    for link in family.of_group(tx, own, call.at):
+        other = people.group_of(tx, link.other(own))
+        is_public = other.public_from is not None and other.public_from <= call.at
+        if link.state != LinkState.AGREED or (call.is_outside and not is_public):
+            continue
+        leads = Text("{text}", text=Hyperlink(other.name, MessageRef(ChannelRef("web", "", other.address), "")))
+        name = {"larger" if own == link.group_id else "part": leads} if is_public else {}
+        since = people.group_of(tx, link.larger_id).public_from
+        with_reason = not call.is_outside or (since is not None and since <= link.changed_at)
+        lines.append(views.stands(link, call.at, with_reason=with_reason, **name))
+    return (Heading(Text("Larger group and parts")), *map(Paragraph, lines)) if lines else ()
+
+
+def on_card(context: ReportContext[Session]) -> Iterable[Item]:
+    """For the top of a part's pinned card."""
+    if link := family.mandate(context.tx, context.group.id):
+        yield Item(link.changed_at, views.stands(link, context.at, with_reason=False))
+
+
+def needs(call: Call[Session]) -> Iterable[Need]:
+    """For coordinators: what to agree to, mandates that end, and what the other group changed lately."""
+    tx, at = call.tx, call.at
+    for group in groups.groups_of(tx, call.person.id or 0):
+        for link in family.of_group(tx, group.id, at - LATELY) if group.coordinates else ():
+            is_larger, until = link.larger_id == group.id, link.until if link.state == LinkState.AGREED else None
+            decides = is_larger and (link.state == LinkState.PROPOSED or (until is not None and until - MONTH <= at))
+            is_news = link.changed_by != group.id and link.changed_at > at - LATELY
+            if decides or is_news or (until is not None and until <= at < until + LATELY):
+                text = of_group(groups.elsewhere(tx, call.group_or_none, group.id), views.stands(link, at))
+                buttons = views.buttons(link, group.id) if decides else (button(Text("Details"), Show.path, group.id),)
+                yield Need(text, buttons, key=link.key if is_larger else f"{link.key} {group.id}")

@@ -1,0 +1,244 @@
+"""Performs the commands about requests between groups."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import replace
+from datetime import datetime, timedelta
+from typing import Any
+
+from bot.blocks import Button, Small
+from bot.boundary import Field, Form, Input, Reply
+from bot.commands import Command
+from bot.feature import Call, Ending
+from bot.moments.zones import ends_there
+from bot.offers import Question, undo
+from bot.refusals import Refusal, in_the_past, malformed
+from bot.text import Text, Words
+from commands.poll.api import asking
+from commands.request import guards, steps, views
+from commands.request.commands import Accept, Answer, Ask, Consult, Decline, Dispute, Follow, Move, Pass, Take, Withdraw
+from commands.request.lookup import read
+from commands.request.rules import USUAL, WEEK, Kind
+from storage import family, requests
+from storage.family import OtherGroup
+from storage.requests import IN_WORK, Request, Status
+from storage.session import Session
+
+PURPOSE = "request"
+_LEAST = timedelta(days=2)
+"""How long members are asked at least, also if the answer is due sooner."""
+
+
+def _due(call: Call[Session], field: str, typed: datetime, zone: str) -> datetime:
+    if typed <= call.at:
+        raise in_the_past(field, typed)
+    due = ends_there(typed, call.reader.zone, zone)
+    return due if due > call.at else typed
+
+
+def _give(call: Call[Session], request_id: int, other: OtherGroup, *, is_unknown: bool = False) -> None:
+    link = family.mandate(call.tx, call.group.id)
+    is_advice = link is not None and link.larger_id == other.group.id
+    steps.add_side(call, request_id, other.group.id, call.group.id, is_advice=is_advice, is_unknown=is_unknown)
+
+
+def _confirm(call: Call[Session], word: Words, request: Request, *buttons: Button, typed: str = "") -> Reply:
+    return Reply(views.confirmation(word, read(call, request), *buttons, typed=typed))
+
+
+def _step(
+    call: Call[Session], command: type[Command], request: Request, kind: Kind, word: Words, *, text: str = "",
+    leaving: tuple[int, ...] = (), before: Mapping[str, Any] | None = None, **changes: Any,
+) -> Reply:  # fmt: skip
+    """A step with its confirmation and **Undo**. `before`: the snapshot, if something was written already."""
+    before = before or steps.snapshot(call.tx, request)
+    now = steps.take(call, request, kind, text=text, leaving=leaving, **changes)
+    mediator = (views.mediator(now),) if kind is Kind.DISPUTED else ()
+    return _confirm(call, word, now, *mediator, *steps.undo_button(call, command, now, before), typed=text)
+
+
+def restore(call: Call[Session], before: Mapping[str, Any]) -> Reply:
+    return _confirm(call, Text("Undone:"), steps.restore(call, before))
+
+
+# The group that asks
+
+
+def ask(call: Call[Session], command: Ask) -> Reply:
+    tx, group, other = call.tx, call.group, command.who.other
+    due_at = _due(call, "due", command.due, group.zone) if command.due else call.at + USUAL
+    guards.must_have_mandate(call, group.id)
+    if other is None:
+        guards.may_offer(call)
+    else:
+        guards.must_be_heard(call, other)
+    key, is_unknown = call.key(), other is not None and guards.is_stranger(call, other)
+    request_id = requests.add(
+        tx, key=key, asker_id=group.id, text=command.text, asked_at=call.at, is_offer=other is None, due_at=due_at,
+        state=Status.WAITING if other else Status.OFFERED, holder_id=other.group.id if other else 0,
+    )  # fmt: skip
+    steps.add_side(call, request_id, group.id, 0)
+    request = requests.by_key(tx, group.id, key)
+    assert request is not None, "it was just written"
+    if other is None:
+        steps.offer(call, request)
+    else:
+        _give(call, request_id, other, is_unknown=is_unknown)
+    request = steps.take(call, request, Kind.ASKED if other else Kind.OFFERED)
+    reply = _confirm(call, Text("Asked:"), request, *undo(Withdraw.path, *views.details(request).values))
+    if other is None or other.group.public_from is None or group.public_from is not None:
+        return reply
+    return Reply((*reply.blocks, Small(Text("It does not stand on their public page, because your group has none."))))
+
+
+def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
+    """A public group is in no menu, so its name can be typed."""
+
+    def filled(field: Field) -> Field:
+        if field.name == "who":
+            return replace(field, input=Input.TEXT, most=200)
+        if field.name == "due" and not field.value:
+            return replace(field, value="in 4 weeks", at=call.at + USUAL)
+        return field
+
+    return form.map_fields(filled)
+
+
+def accept(call: Call[Session], command: Accept) -> Reply:
+    guards.may_accept(call, command.request)
+    return _step(call, Accept, command.request, Kind.ACCEPTED, Text("Done:"), state=Status.DONE)
+
+
+def dispute(call: Call[Session], command: Dispute) -> Reply:
+    """The other group has a week at least for its next answer."""
+    request = command.request
+    guards.may_dispute(call, request)
+    changes: dict[str, Any] = {"state": Status.DISPUTED, "due_at": max(request.due_at, call.at + WEEK)}
+    return _step(call, Dispute, request, Kind.DISPUTED, Text("Sent back:"), text=command.reason, **changes)
+
+
+def withdraw(call: Call[Session], command: Withdraw) -> Reply:
+    request, word = command.request, Text("Withdrawn:", context="request")
+    guards.may_withdraw(call, request)
+    return _step(call, Withdraw, request, Kind.WITHDRAWN, word, text=command.reason, state=Status.WITHDRAWN)
+
+
+def ask_whether_ended(call: Call[Session], command: Withdraw | Decline) -> Question:
+    """Words without quotes may mean something else: `withdraw Q-1 until friday`."""
+    if isinstance(command, Withdraw):
+        text = Text("Withdraw this request? Reason: “{reason}”", reason=command.reason)
+    else:
+        text = Text("Give this request back? Reason: “{reason}”", reason=command.reason)
+    return Question(text, keep=Text("Keep it open"))
+
+
+# The group that is asked
+
+
+def take(call: Call[Session], command: Take) -> Reply:
+    request, group_id = command.request, call.group.id
+    guards.may_take(call, request)
+    others = {side.group_id for side in requests.sides(call.tx, request.id)} - {group_id, request.asker_id}
+    changes: dict[str, Any] = {"state": Status.UNDER_WAY, "holder_id": group_id, "taken_by": call.seat.number}
+    return _step(call, Take, request, Kind.TAKEN, Text("You do it:"), leaving=tuple(others), **changes)
+
+
+def move(call: Call[Session], command: Move) -> Reply:
+    """By it the group that has the request also says that it has received it."""
+    request = command.request
+    guards.may_move(call, request)
+    changes: dict[str, Any] = {"due_at": _due(call, "when", command.when, request.zone)}
+    if request.holder_id != call.group.id and changes["due_at"] < request.due_at:
+        raise malformed("when", Text("You can only give more time. Choose a later day."))
+    if request.holder_id == call.group.id and request.state == Status.WAITING:
+        changes["state"] = Status.RECEIVED
+    return _step(call, Move, request, Kind.MOVED, Text("New date:"), text=command.reason, **changes)
+
+
+def answer(call: Call[Session], command: Answer) -> Reply:
+    request, group_id = command.request, call.group.id
+    guards.may_answer(call, request)
+    changes: dict[str, Any] = {}
+    if command.interim:
+        guards.must_have_room(call, request)
+        if request.holder_id == group_id and request.state != Status.CONSIDERED:
+            changes = {"state": Status.UNDER_WAY}
+    else:
+        taken_by = request.taken_by if request.holder_id == group_id else 0
+        changes = {"state": Status.ANSWERED, "holder_id": group_id, "taken_by": taken_by}
+    kind = Kind.REPORTED if command.interim else Kind.ANSWERED
+    return _step(call, Answer, request, kind, Text("Answer sent:"), text=command.text, **changes)
+
+
+def pass_on(call: Call[Session], command: Pass) -> Reply:
+    """Only to a group that knows this one: strangers are asked in one's own name."""
+    request, other = command.request, command.to
+    guards.may_hand_over(call, request)
+    sides = {side.group_id: side for side in requests.sides(call.tx, request.id)}
+    earlier, name = sides.get(other.group.id), other.group.name
+    if earlier is not None and not earlier.left_at and earlier.given_by != call.group.id:
+        raise malformed("to", Text("This request came by way of {group}. Answer it, or give it back.", group=name))
+    if guards.is_stranger(call, other):
+        raise malformed("to", Text("{group} does not know your group yet. Send it a request of your own.", group=name))
+    guards.must_be_heard(call, other)
+    before = steps.snapshot(call.tx, request)
+    _give(call, request.id, other)
+    changes: dict[str, Any] = {"state": Status.WAITING, "holder_id": other.group.id, "taken_by": 0}
+    return _step(call, Pass, request, Kind.PASSED, Text("Passed on:", context="request"), text=command.note, before=before, **changes)
+
+
+def decline(call: Call[Session], command: Decline) -> Reply:
+    """It goes back the way it came: to the group that passed it on, to anybody, or to the group that asked."""
+    request, own = command.request, call.group.id
+    guards.may_decline(call, request)
+    before = steps.snapshot(call.tx, request)
+    changes: dict[str, Any] = {"state": Status.DECLINED}
+    if request.given_by not in (request.asker_id, 0):
+        changes = {"state": Status.WAITING, "holder_id": request.given_by, "taken_by": 0, "leaving": (own,)}
+    elif request.is_offer:
+        changes = {"state": Status.OFFERED, "holder_id": 0, "taken_by": 0}
+        changes["due_at"] = max(request.due_at, call.at + WEEK)
+        steps.offer(call, request)
+    return _step(call, Decline, request, Kind.DECLINED, Text("Given back:"), text=command.reason, before=before, **changes)
+
+
+def consult(call: Call[Session], command: Consult) -> Reply:
+    """The words of a private group never become a call that the public reads."""
+    request, since = command.request, call.group.public_from
+    guards.may_hand_over(call, request)
+    if not command.question and since is not None and since <= call.at and not request.is_public:
+        text = Text("This request is not public, and your call will be. Write the proposal in your own words.")
+        raise malformed("question", text)
+    lasts = max(min(WEEK, request.due_at - call.at), _LEAST)
+    posted = asking.call_for(call, command.question or request.text, lasts, purpose=PURPOSE, subject=request.key)
+    steps.take(call, request, Kind.CONSULTED, state=Status.CONSIDERED)
+    return Reply((*posted.blocks, Small(Text("The result goes back by itself, as your answer."), request.short)))
+
+
+def call_ended(call: Call[Session], event: asking.ConsequenceDue) -> None:
+    """The outcome is the answer. It is not copied: every reader asks the poll for it."""
+    if event.poll.purpose != PURPOSE:
+        return
+    request = requests.by_key(call.tx, call.group.id, event.poll.subject)
+    is_ours = request is not None and request.state in IN_WORK and request.holder_id == call.group.id
+    nobody = replace(call, seat_or_none=None)
+    if event.ending is Ending.WITHDRAWN:
+        if request is not None and is_ours and request.state == Status.CONSIDERED:
+            steps.take(nobody, request, Kind.CALLED_OFF, state=Status.WAITING)
+    elif request is not None and is_ours:
+        steps.take(nobody, request, Kind.ANSWERED, poll_key=event.poll.key, state=Status.ANSWERED)
+    else:
+        show = Button(Text("Show requests"), "request list", call.group.mark)
+        text = Text("The request was no longer waiting for this group, so the result did not go back.")
+        raise Refusal(text, buttons=(show,))
+
+
+def follow(call: Call[Session], command: Follow) -> Reply:
+    """A timer: an offer that nobody took is over, and of other requests people are reminded."""
+    request = command.request
+    if request.state == Status.OFFERED and request.due_at <= call.at:
+        steps.take(call, request, Kind.LAPSED, state=Status.LAPSED)
+    elif request.state in IN_WORK:
+        steps.remind(call, request)
+    return Reply(())

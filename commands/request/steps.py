@@ -1,0 +1,171 @@
+"""Each change of a request passes here. It is written once, entered in the record of every group on it, and told."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from datetime import datetime
+from typing import Any
+
+from bot.blocks import Button
+from bot.commands import Command
+from bot.endings import changed_since, undo_step
+from bot.feature import Call
+from bot.record import chain
+from bot.record.chain import Canonical
+from commands.request.rules import Kind, next_reminder
+from storage import family, news, outbox, record, requests
+from storage.db.numbers import next_number
+from storage.groups import groups, page, people, seats
+from storage.requests import ENDED, IN_WORK, Request, Side, SideBase, Status, Step
+from storage.session import Session
+
+OFFER, ANSWER = "request offer", "request answer"
+"""Cards in channels. The subject of an offer is the key of its request, that of an answer `key/step`."""
+UNDONE = "request.undone"
+
+
+def add_side(call: Call[Session], request_id: int, group_id: int, given_by: int, **values: bool) -> None:
+    """The group is on the request from now on. If it was before, it keeps its number."""
+    tx = call.tx
+    people.lock(tx, group_id)
+    earlier = next((side for side in requests.sides(tx, request_id) if side.group_id == group_id), None)
+    number = earlier.number if earlier else next_number(tx, group_id, "request")
+    side = SideBase(
+        request_id=request_id, group_id=group_id, number=number, given_by=given_by, changed_at=call.at,
+        since=earlier.since if earlier else call.at,
+    )  # fmt: skip
+    requests.save_side(tx, side, **values)
+
+
+def offer(call: Call[Session], request: Request) -> None:
+    """The whole family of the group that asks sees it."""
+    tx = call.tx
+    others = [group.id for group in family.members(tx, request.asker_id)]
+    for group_id in others:
+        add_side(call, request.id, group_id, request.asker_id)
+    for group_id in (request.asker_id, *others):
+        for home in groups.homes(tx, group_id):
+            outbox.post_card(tx, OFFER, request.key, home, call.at)
+        news.note_all(tx, news.Notice(people.by_mail(tx, group_id), request.due_at), call.at)
+
+
+def take(
+    call: Call[Session], request: Request, kind: Kind, *, text: str = "", poll_key: str = "",
+    leaving: Iterable[int] = (), **changes: Any,
+) -> Request:  # fmt: skip
+    """The group that has `request` takes a step. `changes`: new values of the request. `leaving`: groups for which this
+    is the last step. Returns the request as it is then."""
+    tx, group_id, gone = call.tx, request.group_id, set(leaving)
+    now = request.model_copy(update=changes)
+    requests.change(tx, now)
+    step = Step(
+        request_id=request.id, group_id=group_id, kind=kind.value, to_id=now.holder_id, text=text,
+        poll_key=poll_key, due_at=now.due_at, at=call.at,
+    )  # fmt: skip
+    step_id = requests.add_step(tx, step)
+    facts: dict[str, Canonical] = {"state": now.state, "due": chain.stamp(now.due_at)}
+    if said := request.text if kind in (Kind.ASKED, Kind.OFFERED) else text:
+        facts["text"] = said
+    for side in requests.sides(tx, request.id):
+        if side.left_at:
+            continue
+        is_own, leaves = side.group_id == group_id, side.group_id in gone
+        is_unknown = side.is_unknown and not (is_own and kind is not Kind.DECLINED)
+        requests.save_side(
+            tx, side, left_at=step_id if leaves else 0, is_open=not leaves and now.state not in ENDED,
+            changed_at=call.at, is_unknown=is_unknown,
+        )  # fmt: skip
+        _enter(call, side, f"request.{kind}", facts)
+        only_looks = now.state == Status.OFFERED and side.group_id != request.asker_id
+        if not (is_own or leaves or only_looks):
+            _tell(call, now, side)
+    if kind is Kind.ANSWERED and group_id != request.asker_id:
+        for home in groups.homes(tx, request.asker_id):
+            outbox.post_card(tx, ANSWER, f"{request.key}/{step_id}", home, call.at)
+    return _follow_up(call, now)
+
+
+def _enter(call: Call[Session], side: Side, kind: str, facts: Mapping[str, Canonical] | None = None) -> None:
+    """In the record of one group. Only the caller's own group learns who did it."""
+    if not side.is_closed:
+        is_own = call.seat_or_none is not None and side.group_id == call.group.id
+        record.note(call, kind, side, facts, by=record.CALLER if is_own else None)
+        page.refresh(call.tx, side.group_id)
+
+
+def _persons(tx: Session, request: Request, group_id: int) -> list[int]:
+    """Who looks after it in one group."""
+    taker = news.persons_of(tx, group_id, [request.taken_by]) if request.holder_id == group_id else []
+    return [*{seat.person_id for seat in seats.facilitators(tx, group_id)}.union(taker)]
+
+
+def _tell(call: Call[Session], request: Request, side: Side) -> None:
+    """Strangers cannot hurry anybody: what they ask waits for the next daily message."""
+    for person_id in _persons(call.tx, request, side.group_id):
+        if side.is_unknown:
+            news.note_for_next(call.tx, person_id, call.at)
+        else:
+            news.note(call.tx, person_id, call.at, due=request.due_at if request.due_at > call.at else None)
+
+
+def _follow_up(call: Call[Session], request: Request) -> Request:
+    tx = call.tx
+    if request.is_offer:
+        outbox.refresh_cards(tx, OFFER, request.key)
+    outbox.cancel_timers(tx, "request follow", request.key)
+    if request.state == Status.OFFERED:
+        outbox.add_timer(tx, "request follow", request.key, max(request.due_at, call.at))
+    elif request.state in IN_WORK:
+        outbox.add_timer(tx, "request follow", request.key, next_reminder(request.due_at, call.at))
+    return requests.by_key(tx, request.group_id, request.key) or request
+
+
+def remind(call: Call[Session], request: Request) -> None:
+    """It is due soon, or late. The group that has it hears so, and the one that asks once it is late."""
+    sides = [side for side in requests.sides(call.tx, request.id) if not side.left_at]
+    for side in sides:
+        if not side.is_closed and (side.group_id == request.holder_id or request.is_late(call.at)):
+            page.refresh(call.tx, side.group_id)
+            for person_id in _persons(call.tx, request, side.group_id):
+                news.note_for_next(call.tx, person_id, call.at)
+    if not any(side.is_closed for side in sides if side.group_id in (request.holder_id, request.asker_id)):
+        _follow_up(call, request)
+
+
+# Undo
+
+
+def snapshot(tx: Session, request: Request) -> dict[str, Any]:
+    """What `restore` needs, taken before a step."""
+    sides = [side.model_dump(include=set(SideBase.model_fields)) for side in requests.sides(tx, request.id)]
+    return {"key": request.key, "values": request.model_dump(include={*requests.CHANGING}), "sides": sides}
+
+
+def undo_button(call: Call[Session], command: type[Command], request: Request, before: Mapping[str, Any]) -> tuple[Button, ...]:
+    """For the step that was just taken."""
+    return undo_step(call, command, step=requests.steps(call.tx, request.id)[-1].id, **before)
+
+
+def restore(call: Call[Session], before: Mapping[str, Any]) -> Request:
+    """Takes the last step back. Raises Refusal if another one has followed it."""
+    tx, request = call.tx, requests.by_key(call.tx, call.group.id, before["key"])
+    if request is None or requests.steps(tx, request.id)[-1].id != before["step"]:
+        raise changed_since()
+    earlier = {each["group_id"]: SideBase(**_with_moments(each)) for each in before["sides"]}
+    for side in requests.sides(tx, request.id):
+        if side.left_at in (0, before["step"]):
+            _enter(call, side, UNDONE)
+        if side.group_id in earlier:
+            requests.save_side(tx, earlier[side.group_id])
+        else:
+            requests.remove_side(tx, request.id, side.group_id)
+    requests.remove_step(tx, before["step"])
+    outbox.refresh_cards(tx, ANSWER, f"{request.key}/{before['step']}")
+    request = request.model_copy(update=_with_moments(before["values"]))
+    requests.change(tx, request)
+    return _follow_up(call, request)
+
+
+def _with_moments(values: Mapping[str, Any]) -> dict[str, Any]:
+    moments = values.keys() & {"due_at", "since", "changed_at"}
+    return {**values, **{name: datetime.fromisoformat(values[name]) for name in moments}}
