@@ -64,8 +64,8 @@ def to_vote_on(context: ReportContext[Session]) -> Iterable[Item]:
         is_done = poll.asks_everybody or (member is not None and (poll.place is None or poll.voted))
         if poll.closes_at > context.at and not is_done:  # Else it is about to be counted.
             text = Text("Closes {closes}.", closes=When(poll.closes_at))
-            card, about = (CARD, poll.key), "" if poll.method == Method.AVAILABILITY else poll.short
-            yield Item(poll.closes_at, text, title=poll.question, card=card, about=about)
+            about = "" if poll.method == Method.AVAILABILITY or poll.is_check_in else poll.short
+            yield Item(poll.closes_at, text, title=poll.question, card=(CARD, poll.key), about=about)
 
 
 def commented(context: ReportContext[Session]) -> Iterable[Item]:
@@ -90,7 +90,8 @@ def topics(context: ReportContext[Session]) -> Iterable[Item]:
 
 def _told_of(tx: Session, group_id: int, short: str) -> Poll | None:
     number, part = part_of(short, "p")
-    return polls.by_number(tx, group_id, number, None, part)
+    poll = polls.by_number(tx, group_id, number, None, part)
+    return None if poll is None or poll.is_check_in else poll
 
 
 def minutes_of_opened(tx: Session, group_id: int, short: str, name: str) -> MinutesLine | None:

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from adapters.console.stage import MAIN
+from bot.boundary import Form
 from tests.stories.assembly import entries, four
 from tests.world import World
 
@@ -16,7 +18,7 @@ async def test_a_poll_comes_every_monday_until_somebody_stops_it(world: World) -
     assert any("Are you well?\nCloses Mon 14 Dec, 09:00" in post for post in first.posts)
     assert (await ben.says("/vote P-1 yes")).ok
     second = await world.passes(days=7)
-    assert any("Are you well?\nCloses Mon 21 Dec, 09:00" in post for post in second.posts)
+    assert any("Last time: Yes 1." in post and "Closes Mon 21 Dec, 09:00" in post for post in second.posts)
     details = await ben.says("/poll show P-2")
     assert "This question comes again Mon 21 Dec, 09:00" in details.text
     assert "Stop repeating" not in details.text
@@ -63,3 +65,67 @@ async def test_what_would_flood_the_channel_is_refused(world: World) -> None:
     slots = 'options:"8 dec 9:00 | 9 dec 9:00"'
     heard = await ana.says(f'/poll "When?" method:availability {slots} every:monday')
     assert heard.text.startswith("These answers are dates")
+
+
+def standing(world: World, text: str) -> list[str]:
+    """The messages of the channel that have this text, but for the pinned card."""
+    there = (
+        each
+        for each in world.stage.recorder.messages.values()
+        if not each.view.is_pinned and not each.text.startswith("This week")
+    )
+    return [each.text for each in there if world.stage.shown(each.channel) == MAIN and text in each.text]
+
+
+async def test_a_check_in_is_one_card_and_no_proposal(world: World) -> None:
+    ana, ben, cleo, _ = await four(world)
+    await ana.says('/poll "How is it going?" "Well, Slowly, Badly" every monday closes:"in 3 weeks"')
+    await ana.says('/meet "15 dec 8:30" "Call"')
+    await world.passes(days=6)
+    for who, answer in ((ana, "Slowly"), (ben, "Well"), (cleo, "Slowly")):
+        await who.says(f"/vote P-1 {answer}")
+    await world.passes(days=7)
+    (card,) = standing(world, "How is it going?")
+    assert "Last time: Slowly 2, Well 1." in card
+    assert not [word for word in ("needed", "Advisory") if word in card]
+    assert "Closed. Slowly 2, Well 1." in (await ben.says("/poll show P-1")).text
+    assert "It decides nothing." in (await ben.says("/poll show P-2")).text
+    for line in ("/decision list", "/meeting show M-1", "/digest now"):
+        assert "How is it going? Closed" not in (await ana.says(line)).text
+    assert "How is it going?" not in (await ana.says("/meeting show M-1")).text
+
+
+async def test_a_check_in_is_in_no_minutes_and_a_tie_is_none(world: World) -> None:
+    ana, ben, *_ = await four(world)
+    await ana.says('/poll "Which tea?" "Green, Black" every:"tuesday 9:00"')
+    await ana.says("/vote P-1 Green")
+    await ben.says("/vote P-1 Black")
+    await ana.says('/meet "8 dec 8:30" "Call"')
+    await world.passes(days=7)
+    await ana.says('/meeting note "We met"')
+    await world.passes(hours=2)
+    assert "Which tea?" not in (await ana.says("/meeting show M-1")).text
+    assert "no tie" in (await ana.says("/poll P-1 draw lottery")).text
+
+
+async def test_a_check_in_stops_after_three_rounds_without_an_answer(world: World) -> None:
+    ana, ben, *_ = await four(world)
+    await ana.says('/poll "Are you well?" "every tuesday 9:00"')
+    await ben.says("/vote P-1 yes")
+    heard = await world.passes(days=29)
+    assert await entries(world, "P-5") == ["poll.scheduled", "poll.unanswered"]
+    (card,) = standing(world, "Are you well?")
+    assert "Closed. Nobody voted." in card
+    assert "Check-in stopped after three rounds without an answer: Are you well?" in heard.told("ana")[-1]
+    await ana.says("/me")
+    await ana.presses("Ask again")
+    assert isinstance(world.answer, Form)
+    again = await ana.fills(world.answer, question="Are you well?")
+    assert "It comes again every Tuesday at 09:00." in again.text
+
+
+async def test_what_binds_is_a_proposal_each_time(world: World) -> None:
+    ana, *_ = await four(world)
+    await ana.says('/poll "Pay the bills?" "every tuesday 9:00" binding:yes')
+    await world.passes(days=22)
+    assert len(standing(world, "Pay the bills?")) == 7, "four cards and three results"

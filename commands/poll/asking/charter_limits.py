@@ -235,7 +235,8 @@ def bounds_now(tx: Session, poll: Poll) -> Bounds:
     """The charter under which a planned poll opens: the one in force now."""
     stored = charters.in_force(tx, poll.group_id)
     charter, kind = read_charter(stored.rules), charters.of_poll(tx, poll.id).kind
-    return Bounds(stored, charter, kind, charter.of(kind) if kind in ("", *charter.kinds) else Terms())
+    is_ruled = kind in ("", *charter.kinds) and not poll.is_check_in
+    return Bounds(stored, charter, kind, charter.of(kind) if is_ruled else Terms())
 
 
 def still_fits(bounds: Bounds, poll: Poll, rules: Rules, lasts: timedelta, roll: Sequence[RollSize]) -> bool:

@@ -23,7 +23,7 @@ from commands.poll import commands
 from commands.poll.asking import charter_limits, edits, mentions
 from commands.poll.asking.budgets import must_have_poll_left
 from commands.poll.asking.listed_answers import listed_answers
-from commands.poll.asking.repeating import begin, next_times
+from commands.poll.asking.repeating import begin, next_times, resumed
 from commands.poll.asking.validate import Draft, draft
 from commands.poll.commands import CameLate, Expire, Open, Remind, Start, Tell
 from commands.poll.comments import everybody
@@ -58,8 +58,8 @@ def open_poll(call: Call[Session], command: Open, **more: int | str) -> Reply:
     if command.mention:
         mentions.must_be_allowed(call)
     series = None
-    if command.every is not None:
-        command, series = begin(call, command, command.every)
+    if every := command.every or resumed(call.tx, command.like):
+        command, series = begin(call, replace(command, every=every), every)
     ready = draft(call, command)
     if ready.poll.asks_everybody:
         everybody.must_reach_them(call)
@@ -71,8 +71,6 @@ def open_poll(call: Call[Session], command: Open, **more: int | str) -> Reply:
         polls.change(tx, poll.id, **more)
     if command.mention:
         polls.change(call.tx, poll.id, mentions=True)
-    if call.request.known.takes_no_messages and call.request.where.thread:
-        polls.change(call.tx, poll.id, asked_in=str(call.request.where))
     if series is not None:
         repeats.add(tx, series.of_first(poll.id))
     if poll.opens_at > call.at:
@@ -132,6 +130,9 @@ def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
         call.account.platform == MAILED or (isinstance(like, Poll) and like.parts)
     ):
         form = _with_parts(call, form, like)
+
+    if resumed(call.tx, like):  # Its rhythm says when it closes.
+        form = replace(form, fields=tuple(field for field in form.fields if field.name != "closes"))
 
     def filled(field: Field) -> Field:
         if field.name == "closes" and not field.value:
@@ -211,7 +212,6 @@ def _part(whole: Poll, place: int, told: PartText) -> Poll:
 
 def open_now(call: Call[Session], poll: Poll, roll: tuple[RollSize, ...], by: int | None) -> Poll:
     """From here on, who can vote and the rules are fixed. `by`: the participant who opens it; None for a timer."""
-    plan_next(call, poll)
     tx, at, group_id, closes_at = call.tx, call.at, poll.group_id, poll.closes_at
     roll = () if poll.asks_everybody else roll
     rules = with_turnout(tx, poll, at, closes_at)
@@ -226,6 +226,9 @@ def open_now(call: Call[Session], poll: Poll, roll: tuple[RollSize, ...], by: in
     if poll.visibility == Visibility.SECRET:
         secret_ballots.keep_secret(tx, poll.id, call.key())
     add_closing_timers(call, poll, closes_at)
+    plan_next(call, poll)  # Its timer comes second: this one closes first, where both are due together.
+    for before in repeats.earlier(tx, poll.id, 1) if poll.is_check_in else ():
+        outbox.refresh_cards(tx, CARD, before.key)  # Its card makes room.
     looks.ask(tx, group_id, at)
     for home in groups.homes(tx, group_id):
         outbox.post_card(tx, CARD, poll.key, home, at)
@@ -252,7 +255,7 @@ def plan_next(call: Call[Session], poll: Poll) -> None:
     tx, repeat = call.tx, repeats.of_poll(call.tx, poll.id)
     if repeat is None or news.person_of(tx, poll.group_id, poll.opener) is None:
         return
-    times = next_times(repeat, poll.opens_at, poll.closes_at, call.at)
+    times = next_times(repeat, poll, call.at)
     if times is None:
         return
     number, (opens_at, closes_at) = numbers.next_number(tx, poll.group_id, "poll"), times

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from bot.boundary import Reply
 from bot.feature import Call
 from commands.poll.asking import charter_limits
@@ -10,14 +12,19 @@ from commands.poll.asking.validate import SHORTEST
 from commands.poll.commands import Start
 from commands.poll.details import rules_of
 from commands.poll.managing import add_entry
+from commands.poll.results import result_json
+from commands.poll.rules.results import Result
 from commands.poll.rules.terms import LEAST_SECRET, roll_total
 from commands.poll.values import CARD, ChangeKind, State
+from commands.poll.views.words import ask_again
 from commands.poll.voting.eligibility import roll_now
-from storage import outbox
-from storage.groups import groups
-from storage.polls import charters, parts, polls
+from storage import news, notices, outbox
+from storage.groups import groups, people
+from storage.polls import charters, parts, polls, repeats
 from storage.polls.polls import Poll
 from storage.session import Session
+
+UNANSWERED = 3
 
 
 def start(call: Call[Session], command: Start) -> Reply:
@@ -41,11 +48,35 @@ def start(call: Call[Session], command: Start) -> Reply:
     return Reply(())
 
 
-def _refuse_to_open(call: Call[Session], poll: Poll, kind: ChangeKind) -> Reply:
-    """Cancels a planned poll that cannot open. Its card says why."""
+def round_closed(call: Call[Session], poll: Poll, result: Result) -> None:
+    """A check-in stops after three rounds without an answer. Who asked reads that, and can start it again."""
+    tx = call.tx
+    if following := repeats.successor(tx, poll.id):  # Its card says what came out last time.
+        outbox.refresh_cards(tx, CARD, following)
+    before = [each for each in repeats.earlier(tx, poll.id, UNANSWERED - 1) if each.state == State.CLOSED]
+    results = [result, *(result_json.read(each.result) for each in before)]
+    if len(results) < UNANSWERED or any(each.overall.voted for each in results):
+        return
+    if (planned := repeats.next_planned(tx, poll.id)) is None:
+        return
+    dropped = polls.by_key(tx, planned.group_id, planned.key)
+    assert dropped is not None, "it was just found"
+    seq = _drop(call, dropped, "poll.unanswered", ChangeKind.UNANSWERED)
+    there = replace(call, group_or_none=people.group_of(tx, poll.group_id))
+    asker = news.persons_of(tx, poll.group_id, [dropped.opener])
+    notices.tell(there, seq, poll.question, asker, ask_again(dropped))
+
+
+def _drop(call: Call[Session], poll: Poll, entry: str, kind: ChangeKind) -> int:
+    """Cancels a planned poll. Returns the number of the entry that says so."""
     polls.change(call.tx, poll.id, state=State.WITHDRAWN.value, ended_at=call.at)
     parts.end(call.tx, poll.id, State.WITHDRAWN.value, call.at)
-    add_entry(call, poll, "poll.dropped", None, {"cause": kind.value}, change=kind)
+    return add_entry(call, poll, entry, None, {"cause": kind.value}, change=kind)
+
+
+def _refuse_to_open(call: Call[Session], poll: Poll, kind: ChangeKind) -> Reply:
+    """Cancels a planned poll that cannot open. Its card says why."""
+    _drop(call, poll, "poll.dropped", kind)
     for home in groups.homes(call.tx, poll.group_id):
         outbox.post_card(call.tx, CARD, poll.key, home, call.at)
     return Reply(())

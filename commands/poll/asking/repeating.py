@@ -13,9 +13,11 @@ from bot.moments.rules import Freq
 from bot.moments.zones import local, rules_of
 from bot.refusals import malformed
 from bot.text import Code, Text
-from commands.poll.asking.validate import WEEK
+from commands.poll.asking.validate import WEEK, is_check_in
 from commands.poll.commands import Open
 from commands.poll.rules.methods import Method
+from storage.polls import repeats
+from storage.polls.polls import PollBase
 from storage.polls.repeats import PollRepeat
 from storage.session import Session
 
@@ -35,8 +37,8 @@ class Series:
 
 
 def begin(call: Call[Session], command: Open, rhythm: Rhythm) -> tuple[Open, Series]:
-    """The command with the times of the first poll. Each closes before the next one opens, unless
-    somebody says otherwise. Raises Refusal."""
+    """The command with the times of the first poll. Each closes before the next one opens. Only a proposal can
+    stay open longer. Raises Refusal."""
     if rhythm.parts.freq is Freq.HOURLY:
         raise malformed(
             "every", Text("A poll can come once a day at most. Try {line}.", line=Code(Text("every monday")))
@@ -52,19 +54,29 @@ def begin(call: Call[Session], command: Open, rhythm: Rhythm) -> tuple[Open, Ser
     closes = command.closes
     if closes is not None and closes <= opens:  # `closes:"in 2 days"`
         closes = opens + (closes - call.at)
-    elif closes is None and again is not None and again - opens < WEEK:
+    if again is not None and (closes is None or is_check_in(command)) and again < (closes or opens + WEEK):
         closes = again
     return replace(command, opens=opens, closes=closes), Series(rhythm, zone, opens)
 
 
-def next_times(
-    repeat: PollRepeat, opens: datetime, closes: datetime, at: datetime
-) -> tuple[datetime, datetime] | None:
+def resumed(tx: Session, like: PollBase | None) -> Rhythm | None:
+    """How often a check-in came that has stopped. Who asks it again starts it again."""
+    if like is None or not like.is_check_in or repeats.next_planned(tx, like.id):
+        return None
+    repeat = repeats.of_poll(tx, like.id)
+    return Rhythm(repeat.rhythm) if repeat else None
+
+
+def next_times(repeat: PollRepeat, poll: PollBase, at: datetime) -> tuple[datetime, datetime] | None:
     """When the poll after this one opens and closes. None: it does not come again. It keeps its hours where clocks
     change."""
-    again = following(Rhythm(repeat.rhythm), repeat.zone, max(opens, at), repeat.anchor)
+    again = following(Rhythm(repeat.rhythm), repeat.zone, max(poll.opens_at, at), repeat.anchor)
     if again is None:
         return None
     clock = rules_of(repeat.zone)
-    wall = [moment.astimezone(clock).replace(tzinfo=None) for moment in (opens, closes, again)]
-    return again, max(local(wall[2] + (wall[1] - wall[0]), repeat.zone), again + timedelta(minutes=1))
+    wall = [
+        moment.astimezone(clock).replace(tzinfo=None) for moment in (poll.opens_at, poll.closes_at, again)
+    ]
+    closes = max(local(wall[2] + (wall[1] - wall[0]), repeat.zone), again + timedelta(minutes=1))
+    then = following(Rhythm(repeat.rhythm), repeat.zone, again, repeat.anchor) if poll.is_check_in else None
+    return again, min(closes, then or closes)

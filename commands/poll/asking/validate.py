@@ -10,6 +10,7 @@ from datetime import datetime, timedelta
 from fractions import Fraction
 from typing import Any
 
+from bot.charters import Terms
 from bot.feature import Call
 from bot.frozen import frozen
 from bot.parse.links import bad_link, is_link
@@ -57,6 +58,8 @@ def draft(call: Call[Session], command: Open, *, decides: bool = False) -> Draft
     faults: list[Fault] = []
     command = _simplified(call, command, faults)
     bounds = charter_limits.bounds_of(call.tx, call.group.id, command.kind, faults)
+    if is_check_in(command):  # It decides nothing, so the rules for decisions do not hold.
+        bounds = replace(bounds, terms=Terms())
     method = command.method or _usual(bounds, command.options, decides=decides)
     typed = _typed(method, command) | method_options.rules_of_method(bounds, method, command, faults)
     base = bounds.rules(method)
@@ -106,6 +109,8 @@ def draft(call: Call[Session], command: Open, *, decides: bool = False) -> Draft
         rules=json.dumps(rules.to_json()),
         visibility=visibility.value,
         binding=binding,
+        is_check_in=is_check_in(command),
+        asked_in=str(call.request.where) if call.request.where.thread else "",
         reasons=bounds.terms.reasons or Reasons.OPTIONAL.value,
         opener=call.seat.number,
         opens_at=opens_at,
@@ -113,6 +118,12 @@ def draft(call: Call[Session], command: Open, *, decides: bool = False) -> Draft
         parts=len(parts),
     )
     return Draft(poll=poll, roll=roll, bounds=bounds, applies=base is not None, parts=parts)
+
+
+def is_check_in(command: Open) -> bool:
+    """What comes again proposes nothing, unless somebody says that it binds, or names its kind in the rules."""
+    is_proposal = command.binding or command.kind or to_everybody(command.method or "")
+    return command.every is not None and not is_proposal
 
 
 def _parts(command: Open, method: Method, faults: list[Fault]) -> tuple[PartText, ...]:

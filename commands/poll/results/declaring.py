@@ -75,6 +75,8 @@ def winning_answers(poll: PollBase) -> tuple[str, ...]:
 
 def leaves_outcome(poll: PollBase) -> bool:
     """Whether a person declares the outcome: by its rules or method, or of a tie under rules with a casting vote."""
+    if poll.is_check_in:
+        return False
     rules = read_rules(poll.rules)
     if rules.declared or not poll.result:
         return rules.declared or poll.method in (Method.HUM, Method.ROUGH)

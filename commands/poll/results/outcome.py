@@ -62,6 +62,8 @@ def _before_replacement(tx: Session, row: Over, *, public: bool) -> Outcome:
         outcome = result.signed(signatures.signed(tx, poll.id))
     elif counted is None:
         outcome = result.commented(comments.heard(tx, poll.id))
+    elif poll.is_check_in and not poll.is_graded:
+        outcome = result.checked_in(poll, counted)
     elif due_at is not None:
         able = [] if poll.part else declarers(tx, poll)  # A report would ask that for each of its parts.
         tie = result.by_votes(poll, counted).text if tied_answers(poll) else None
