@@ -31,11 +31,12 @@ class Small:
     """Small print: one line that nobody has to read first.
 
     `id` is the short id of what the message shows. It comes last here, and first in a console, where people
-    type it.
+    type it. `tone` is for a message that has no `State`, such as an open question.
     """
 
     text: Words
     id: str = ""
+    tone: Tone | None = None
 
 
 class Tone(StrEnum):
@@ -275,10 +276,9 @@ def in_chat(blocks: Iterable[Block]) -> list[InChat]:
 
 
 def tone_of(blocks: Iterable[Block]) -> Tone | None:
-    """How the thing stands that a message shows: its last state says it."""
-    return next(
-        (block.tone for block in reversed([*blocks]) if isinstance(block, State) and block.tone), None
-    )
+    """How the thing stands that a message shows: its last tone says it."""
+    tones = [block.tone for block in blocks if isinstance(block, State | Small) and block.tone]
+    return tones[-1] if tones else None
 
 
 def told_apart(labels: Sequence[Words], write: Callable[[Words], str]) -> list[str]:
