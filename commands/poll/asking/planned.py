@@ -4,7 +4,9 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from bot.blocks import Buttons
 from bot.boundary import Reply
+from bot.codec import pack_reply
 from bot.feature import Call
 from commands.poll.asking import charter_limits
 from commands.poll.asking.opening import open_now
@@ -12,7 +14,7 @@ from commands.poll.asking.validate import SHORTEST
 from commands.poll.commands import Start
 from commands.poll.details import rules_of
 from commands.poll.managing import add_entry
-from commands.poll.results import result_json
+from commands.poll.results.outcome import outcome_of
 from commands.poll.rules.results import Result
 from commands.poll.rules.terms import LEAST_SECRET, roll_total
 from commands.poll.values import CARD, ChangeKind, State
@@ -54,8 +56,8 @@ def round_closed(call: Call[Session], poll: Poll, result: Result) -> None:
     if following := repeats.successor(tx, poll.id):  # Its card says what came out last time.
         outbox.refresh_cards(tx, CARD, following)
     before = [each for each in repeats.earlier(tx, poll.id, UNANSWERED - 1) if each.state == State.CLOSED]
-    results = [result, *(result_json.read(each.result) for each in before)]
-    if len(results) < UNANSWERED or any(each.overall.voted for each in results):
+    results = [result, *(outcome_of(tx, each).result for each in before)]
+    if len(results) < UNANSWERED or any(each and each.overall.voted for each in results):
         return
     if (planned := repeats.next_planned(tx, poll.id)) is None:
         return
@@ -64,7 +66,7 @@ def round_closed(call: Call[Session], poll: Poll, result: Result) -> None:
     seq = _drop(call, dropped, "poll.unanswered", ChangeKind.UNANSWERED)
     there = replace(call, group_or_none=people.group_of(tx, poll.group_id))
     asker = news.persons_of(tx, poll.group_id, [dropped.opener])
-    notices.tell(there, seq, poll.question, asker, ask_again(dropped))
+    notices.tell(there, seq, poll.question, asker, pack_reply(Reply((Buttons((ask_again(dropped),)),))))
 
 
 def _drop(call: Call[Session], poll: Poll, entry: str, kind: ChangeKind) -> int:
