@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from bot.feature import Feature, Handler, Lookup, Message, Overview, PollEnded, PublicEntry
+from bot.feature import Feature, Handler, Lookup, Message, Overview, PublicEntry
 from bot.reports import Section
 from bot.text import Text
 from commands.charter import adoption, commands, handlers
+from commands.poll.api.asking import ConsequenceDue
 from storage.session import Session
 
 feature = Feature[Session](
@@ -31,7 +32,7 @@ feature = Feature[Session](
         ),
     ),
     messages=(Message(handlers.ADOPTED, handlers.announced),),
-    on={PollEnded: adoption.poll_ended},
+    on={ConsequenceDue: adoption.poll_ended},
     overview=Overview(lines={Section.DECIDED: handlers.decided}),
     permissions=(handlers.lets_members_ask,),
     entries={

@@ -11,7 +11,7 @@ from bot import turnout
 from bot.blocks import Button, button
 from bot.boundary import Door, Form, Reply
 from bot.charters import Charter, read_charter
-from bot.feature import Call, Ending, PollEnded
+from bot.feature import Call, Ending
 from bot.offers import too_late, undo
 from bot.people import Stage
 from bot.record.chain import Canonical
@@ -27,7 +27,7 @@ from commands.charter.rules import Override, overridden, read_overrides
 from commands.poll.api import asking
 from storage import outbox, record
 from storage.groups import groups
-from storage.polls import charters, polls, rolls
+from storage.polls import charters, consequences, polls, rolls
 from storage.session import Session
 
 _ASK = Text("Ask the group")
@@ -70,16 +70,18 @@ def _change(call: Call[Session], command: Propose, confirm: Button, undoing: tup
         charters.propose(tx, key, group.id, wanted.preset, overrides, rules, call.seat.number, call.at)
         _adopt(call, group.id, key, call.seat.number, facts)
         return views.adopted(wanted, how_many_vote(call, wanted), *undoing)
-    if (number := charters.being_decided(tx, group.id, PURPOSE)) is not None:
+    if running := consequences.running(tx, group.id, PURPOSE):
         raise Refusal(
-            Text("{poll} decides about other rules. Wait until it is over.", poll=Code(f"P-{number}"))
+            Text("{poll} decides about other rules. Wait until it is over.", poll=Code(running[0].short))
         )
     charter = read_charter(stored.rules)
     text = Text("Shall we use these rules: {rules}?", rules=rules_name(wanted))
     if wanted.preset == charter.preset and wanted.terms.turnout != charter.terms.turnout:
         text = Text("{said} {sentence}", said=text, sentence=how_many_vote(call, wanted) or "")
     question, kind = write(text, group.reader, PlainMarkup()), KIND if KIND in charter.kinds else ""
-    short = asking.open_binding_poll(call, question, overrides, kind, purpose=PURPOSE, subject=key)
+    short = asking.open_binding_poll(
+        call, question, purpose=PURPOSE, subject=key, text=overrides, kind=kind, needs_half=True
+    ).short
     charters.propose(tx, key, group.id, wanted.preset, overrides, rules, call.seat.number, call.at)
     record.append(
         tx, group.id, "charter.proposed", call.at, by=call.seat.number, subject=short,
@@ -123,21 +125,27 @@ def turnout_window(call: Call[Session], known: Mapping[str, Any], form: Form) ->
     return replace(form, fields=(turnout.menu(terms.turnout, usual),))
 
 
-def poll_ended(call: Call[Session], event: PollEnded) -> None:
+def poll_ended(call: Call[Session], event: asking.ConsequenceDue) -> None:
     """The poll about a charter is over: it is in force, or nothing changes."""
-    if event.purpose != PURPOSE:
+    if event.poll.purpose != PURPOSE:
         return
-    tx, group_id = call.tx, event.group_id
-    stored = charters.by_key(tx, event.subject)
+    tx, group_id, short = call.tx, call.group.id, event.poll.short
+    stored = charters.by_key(tx, event.poll.subject)
     assert stored is not None, "a poll was about this charter"
     if event.ending is not Ending.PASSED:
         record.append(
-            tx, group_id, "charter.rejected", call.at, by=None, subject=event.short,
-            facts={"poll": event.short, "preset": stored.preset, "cause": event.ending.value},
+            tx, group_id, "charter.rejected", call.at, by=None, subject=short,
+            facts={"poll": short, "preset": stored.preset, "cause": event.ending.value},
         )  # fmt: skip
         return
+    try:
+        _check_represented(call, read_charter(stored.rules))
+    except Refusal as refusal:  # People have left since it was proposed.
+        again = button(Text("Read these rules"), "group charter", group_id, preset=stored.preset)
+        text = Text("{why} Find more members, then ask again.", why=refusal.text)
+        raise Refusal(text, buttons=(again,)) from refusal
     facts: dict[str, Canonical] = {
-        "poll": event.short, "preset": stored.preset, "rules": read_charter(stored.rules).to_json()
+        "poll": short, "preset": stored.preset, "rules": read_charter(stored.rules).to_json()
     }  # fmt: skip
     _adopt(call, group_id, stored.key, None, facts)
 
@@ -159,6 +167,12 @@ def _wanted(call: Call[Session], command: Propose) -> Charter:
     wanted = overridden(command.preset, command.overrides, asking.canonical, asking.loosened)
     for kind in ("", *wanted.kinds):
         _check_rules(call, wanted, kind)
+    _check_represented(call, wanted)
+    return wanted
+
+
+def _check_represented(call: Call[Session], wanted: Charter) -> None:
+    """Raises Refusal where too few stakeholder groups have members: no poll could open under these rules."""
     seated = {
         size.stakeholder for size in rolls.sizes_now(call.tx, call.group.id, call.at, call.at, False)
     } - {""}
@@ -172,7 +186,6 @@ def _wanted(call: Call[Session], command: Propose) -> Charter:
                 present=len(seated),
             )
         )
-    return wanted
 
 
 def _check_rules(call: Call[Session], wanted: Charter, kind: str) -> None:

@@ -3,8 +3,11 @@ names to strings and whole numbers (`Ruled`)."""
 
 from __future__ import annotations
 
+import json
 from collections.abc import Sequence
-from datetime import date, datetime
+from dataclasses import replace
+from datetime import date, datetime, timedelta
+from fractions import Fraction
 from types import MappingProxyType
 from typing import Final
 
@@ -12,10 +15,11 @@ from bot.boundary import Reply
 from bot.charters import Ruled, read_charter
 from bot.feature import Call
 from bot.frozen import frozen
-from bot.text import Words
+from bot.refusals import Refusal
+from bot.text import Text, Words
 from commands.poll.asking import calls
 from commands.poll.asking.budgets import must_have_poll_left
-from commands.poll.asking.charter_limits import lacks, terms_of
+from commands.poll.asking.charter_limits import bounds_of, lacks, terms_of
 from commands.poll.asking.opening import must_be_new, open_for
 from commands.poll.asking.validate import draft
 from commands.poll.commands import Call as CallForConsensus
@@ -26,10 +30,11 @@ from commands.poll.rules import tightening
 from commands.poll.rules.methods import Method, Secrecy
 from commands.poll.rules.scores import LEVELS, marks_of
 from commands.poll.rules.slots import is_day, moment, stamp_of
-from commands.poll.rules.terms import Rules
+from commands.poll.rules.terms import Counting, Rules, read_rules
 from commands.poll.rules.thresholds import Threshold
 from commands.poll.rules.turnout import Needed
 from commands.poll.rules.verdict import Case
+from commands.poll.values import ConsequenceDue
 from commands.poll.views import card, words
 from commands.poll.views.rule import abstaining, threshold_words, turnout_words, what_decides
 from commands.poll.voting.turnout import needed_in
@@ -38,6 +43,8 @@ from storage.polls.polls import Poll
 from storage.session import Session
 
 __all__ = [
+    "MOST_RANKED",
+    "ConsequenceDue",
     "Needed",
     "call_agreed",
     "can_be_secret",
@@ -57,17 +64,54 @@ __all__ = [
 ]
 
 
+MOST_RANKED: Final = 25
+"""As many answers as a menu has on Discord."""
 MOST_VOTES: Final = 100_000
 CAN: Final = LEVELS[Method.AVAILABILITY].index("yes")
 
 
 def open_binding_poll(
-    call: Call[Session], question: str, text: str, kind: str, *, purpose: str, subject: str
-) -> str:
-    """Opens a binding poll for another feature, as the charter in force has it. When it is over, `PollEnded` tells its
-    `purpose` and the key of its `subject`. Returns its short id. Raises Refusal."""
-    ready = draft(call, Open(question=question, text=text, kind=kind), decides=True)
-    return open_for(call, ready, purpose, subject).short
+    call: Call[Session],
+    question: str,
+    *,
+    purpose: str,
+    subject: str,
+    text: str = "",
+    kind: str = "",
+    ranking: Sequence[str] = (),
+    places: int = 1,
+    lasts: timedelta | None = None,
+    secret: bool = False,
+    needs_half: bool = False,
+) -> Poll:
+    """Opens a poll with a consequence, in the name of `call.seat`. When it is over, `ConsequenceDue` is told, with the
+    poll that has this `purpose` and `subject`. Raises Refusal, before it writes.
+
+    People answer yes or no, or rank the answers of `ranking` for so many `places`. Nobody can edit it or close it
+    early. It `lasts` a week, and never less than the rules ask. It is `secret` only where the rules allow that.
+    """
+    terms = bounds_of(call.tx, call.group.id, kind, []).terms
+    can_hide = terms.visibility in ("", "secret") and not terms.cap and (ranking or not terms.group_threshold)
+    ask = Open(question=question, text=text, kind=kind, secret=secret and bool(can_hide))
+    if lasts is not None:
+        ask = replace(ask, closes=call.at + max(lasts, terms.minimum or lasts))
+    if ranking:
+        if len(ranking) > MOST_RANKED:
+            raise Refusal(Text("A ranking has room for {most}.", most=MOST_RANKED))
+        is_own = terms.counting == Counting.SCOTTISH_STV or (places == 1 and terms.counting == Counting.IRV)
+        counting = Counting(terms.counting) if is_own else Counting.SCHULZE
+        ask = replace(ask, options=tuple(ranking), method=Method.RANKED, rule=counting, seats=places)
+    ready = draft(call, ask, decides=True)
+    rules = read_rules(ready.poll.rules)
+    if needs_half:
+        rules = replace(rules, quorum=max(rules.quorum, Fraction(1, 2)))
+    values = {
+        "purpose": purpose,
+        "subject": subject,
+        "needs_half": needs_half,
+        "rules": json.dumps(rules.to_json()),
+    }
+    return open_for(call, replace(ready, poll=ready.poll.model_copy(update=values)))
 
 
 @frozen
@@ -90,7 +134,7 @@ def find_time(call: Call[Session], question: str, times: Sequence[date]) -> tupl
     options = tuple(map(stamp_of, times))
     ready = draft(call, Open(question=question, options=options, method=Method.AVAILABILITY))
     must_be_new(call.tx, ready.poll, again=False)
-    poll = open_for(call, ready, "", "")
+    poll = open_for(call, ready)
     return poll.key, Reply(card.posted(details_of(call.tx, poll, call.group)))
 
 

@@ -23,7 +23,7 @@ from commands.poll.rules.methods import Method
 from commands.poll.rules.results import Result
 from commands.poll.rules.scores import is_mark
 from commands.poll.rules.slots import Answer, is_day, moment, stamp_of, suggest
-from commands.poll.rules.terms import LEAST_SECRET, Counting, RollSize, Rules, roll_total
+from commands.poll.rules.terms import FILL_SEVERAL, LEAST_SECRET, Counting, RollSize, Rules, roll_total
 from commands.poll.rules.thresholds import BadFraction, Threshold
 from storage.groups import people
 from storage.polls import ballots
@@ -92,9 +92,9 @@ def _wrong_threshold(method: Method, name: str, typed: str) -> Iterator[Fault]:
 
 
 def _wrong_places(command: Open) -> Text | None:
-    if command.rule is not Counting.SCOTTISH_STV:
+    if command.rule not in FILL_SEVERAL:
         rule = Code(f"rule:{Counting.SCOTTISH_STV.value}")
-        return Text("Only {rule} elects several. Add it, or leave out the number.", rule=rule)
+        return Text("This rule elects one. Add {rule}, or leave out the number.", rule=rule)
     if command.seats >= len(command.options):
         return Text("To elect {seats}, write more answers than that.", seats=command.seats)
     return None

@@ -163,9 +163,9 @@ def _written_parts(tx: Session, like: Poll) -> str:
     return "\n\n".join(f"{part.part}. {part.question}\n{part.text}".strip() for part in parts)
 
 
-def open_for(call: Call[Session], ready: Draft, purpose: str, subject: str) -> Poll:
-    """Opens a poll for another feature, which is told how it ends."""
-    return open_now(call, add_poll(call, ready, purpose, subject), ready.roll, call.seat.number)
+def open_for(call: Call[Session], ready: Draft) -> Poll:
+    """Opens a poll for another feature."""
+    return open_now(call, add_poll(call, ready), ready.roll, call.seat.number)
 
 
 def channel_added(call: Call[Session], event: ChannelAdded) -> None:
@@ -174,14 +174,12 @@ def channel_added(call: Call[Session], event: ChannelAdded) -> None:
         outbox.post_card(call.tx, CARD, poll.key, event.channel, call.at)
 
 
-def add_poll(call: Call[Session], ready: Draft, purpose: str = "", subject: str = "") -> Poll:
+def add_poll(call: Call[Session], ready: Draft) -> Poll:
     """Stores the poll, which is not open yet, and the rules that it is held under."""
     tx, bounds = call.tx, ready.bounds
     number = numbers.next_number(tx, call.group.id, "poll")
     poll = polls.add(tx, ready.poll.model_copy(update={"number": number}))
-    charters.open_under(
-        tx, poll.id, bounds.kept.id, bounds.kind, applies=ready.applies, purpose=purpose, subject=subject
-    )
+    charters.open_under(tx, poll.id, bounds.kept.id, bounds.kind, applies=ready.applies)
     add_parts(tx, poll, ready.parts, bounds.kept.id, bounds.kind, applies=ready.applies)
     return poll
 

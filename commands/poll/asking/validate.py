@@ -33,9 +33,7 @@ from storage.polls.polls import Asked, Poll, to_everybody
 from storage.session import Session
 
 WEEK = timedelta(days=7)
-"""How long a poll is open unless somebody says otherwise, and one about the rules at least."""
-HALF = Fraction(1, 2)
-"""The share of those who can vote that must take part in a poll about the rules."""
+"""How long a poll is open unless somebody says otherwise, and one with a consequence at least."""
 SHORTEST, LONGEST = timedelta(minutes=1), timedelta(days=400)
 
 
@@ -52,11 +50,13 @@ class Draft:
 
 
 def draft(call: Call[Session], command: Open, *, decides: bool = False) -> Draft:
-    """Raises Refusal with everything that is wrong with what was asked. `decides`: it is about the rules
-    themselves. So it binds, takes a week, and half must take part."""
+    """Raises Refusal with everything that is wrong with what was asked. `decides`: it has a
+    consequence. So it binds, votes alone decide it, and its feature says how a ranking is counted."""
     faults: list[Fault] = []
     command = _simplified(call, command, faults)
     bounds = charter_limits.bounds_of(call.tx, call.group.id, command.kind, faults)
+    if decides and command.rule:
+        bounds = replace(bounds, terms=replace(bounds.terms, counting="", ratio=""))
     method = command.method or _usual(bounds, command.options, decides=decides)
     typed = _typed(method, command) | method_options.rules_of_method(bounds, method, command, faults)
     base = bounds.rules(method)
@@ -87,7 +87,7 @@ def draft(call: Call[Session], command: Open, *, decides: bool = False) -> Draft
         raise Refusal(faults[0].text, Why.MALFORMED, tuple(faults))
     rules = rules or Rules(method, **typed)
     if decides:
-        rules = replace(rules, quorum=max(rules.quorum, HALF), declared=False)
+        rules = replace(rules, declared=False)
     if visibility is Visibility.SECRET:
         rules = replace(rules, secret=True, publish=command.publish)
     roll: tuple[RollSize, ...] = ()
@@ -217,7 +217,7 @@ def share_of(wanted: Fraction | int | Threshold, available: int, faults: list[Fa
 
 
 def _usual(bounds: Bounds, options: tuple[str, ...], *, decides: bool) -> Method:
-    """The method of a poll when nobody says which. A poll about the charter itself is held by a method
+    """The method of a poll when nobody says which. A poll with a consequence is held by a method
     that decides; where the charter has none, by consent, which asks for more than any of them."""
     usual = bounds.method(options, decides=decides)
     if decides and usual is None:

@@ -9,6 +9,9 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import replace
 
+from bot.blocks import Button, Buttons, Paragraph
+from bot.codec import unpack_reply
+from bot.text import Words
 from commands.poll.results import result_json
 from commands.poll.results.declaring import declarers, tied_answers
 from commands.poll.rules.methods import Method
@@ -31,9 +34,19 @@ def outcome_of(tx: Session, poll: PollBase | Over, *, public: bool = False) -> O
     """
     row = poll if isinstance(poll, Over) else over.of(tx, poll.id)
     outcome, decision = _before_replacement(tx, row, public=public), row.decision
+    if row.poll.failure:
+        outcome = result.not_done(outcome, failure_of(row.poll)[0])
     if decision is not None and decision.state == DecisionState.SUPERSEDED:
         outcome = declared.replaced(outcome, decision)
     return outcome
+
+
+def failure_of(poll: PollBase) -> tuple[Words, tuple[Button, ...]]:
+    """Why its consequence could not be carried out, and the buttons for who asked."""
+    why, offered = unpack_reply(poll.failure).blocks
+    assert isinstance(why, Paragraph)
+    assert isinstance(offered, Buttons)
+    return why.text, offered.buttons
 
 
 def outcomes_of_parts(tx: Session, whole: PollBase, *, public: bool = False) -> dict[str, Outcome]:

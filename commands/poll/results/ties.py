@@ -18,7 +18,7 @@ from bot.text import Text, listing
 from commands.poll.commands import Draw
 from commands.poll.details import ballots_of, details_of, rules_of
 from commands.poll.managing import add_entry
-from commands.poll.results import result_json
+from commands.poll.results import consequences, result_json
 from commands.poll.rules.draws import after_draw, to_draw
 from commands.poll.rules.methods import Method
 from commands.poll.rules.results import Result
@@ -27,7 +27,7 @@ from commands.poll.values import DRAW, State
 from commands.poll.views import answers, draws
 from storage import outbox
 from storage.groups import groups
-from storage.polls import charters, polls, ties
+from storage.polls import polls, ties
 from storage.polls.polls import Poll
 from storage.polls.ties import PollTie
 from storage.session import Session
@@ -36,11 +36,10 @@ MOST_NEEDS = 10
 
 
 def keep_tie(tx: Session, poll: Poll, result: Result) -> None:
-    """Keeps what it takes to break the tie in which a poll just ended. One that was opened for the purpose of
-    another feature has failed."""
+    """Keeps what it takes to break the tie in which a poll just ended."""
     rules = rules_of(poll)
     drawn = to_draw(rules, poll.options, result)
-    if drawn and not charters.of_poll(tx, poll.id).purpose:
+    if drawn:
         ranked = rules.method is Method.RANKED
         ties.keep(tx, poll, drawn, rankings(rules, ballots_of(tx, poll, rules)) if ranked else ())
 
@@ -110,9 +109,11 @@ def _draw(call: Call[Session], poll: Poll, tie: PollTie, numbers: tuple[str, ...
     ties.settle(tx, poll.id, numbers, taken)
     polls.change(tx, poll.id, result=result_json.write(result))
     outbox.refresh_cards(tx, DRAW, poll.key)
+    ending = Ending.PASSED if result.passed else Ending.FAILED
     if result.passed:
-        ending = Ending.PASSED
         call.emit(PollEnded(key=poll.key, short=poll.short, group_id=poll.group_id, ending=ending))
+    if poll.purpose:
+        consequences.carry_out(call, poll.key, ending)
     now = polls.by_key(tx, poll.group_id, poll.key)
     assert now is not None, "a poll that was just there"
     return Reply(answers.ended(details_of(tx, now, call.group)))

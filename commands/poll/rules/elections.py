@@ -47,12 +47,29 @@ def elect(
         # Nobody ranked anything, or only several options first, which Scotland's rule does not count.
         taken = tuple(map(_pick, drawn[: rules.places])) if ranked.ballots else ()
         return Elected(taken, () if taken else everything)
+    if rules.counting is Counting.SCHULZE and rules.places > 1:
+        return _first(outcome.ranking, rules.places, drawn)
     winners = tuple(_pick(option) for option in outcome.winners if option not in outcome.tied)
     others = tuple(option for option in map(_pick, _order(outcome)) if option not in winners)
     tied = tuple(map(_pick, outcome.tied))
     if rules.counting is not Counting.DEBIAN:
         return Elected(winners, tied, others)
     return Elected(winners, tied, others, _preferred(outcome), nothing=winners == everything[-1:])
+
+
+def _first(tiers: Sequence[Sequence[int]], places: int, drawn: Sequence[int]) -> Elected:
+    """The first ones of an order. Those who share the last place tie, until a draw breaks that."""
+    if drawn:
+        tiers = [(each,) for tier in tiers for each in sorted(tier, key=drawn.index)]
+    winners: list[int] = []
+    tied: Sequence[int] = ()
+    for tier in tiers:
+        if len(winners) + len(tier) > places:
+            tied = tier if len(winners) < places else ()
+            break
+        winners += tier
+    others = (each for tier in tiers for each in tier if each not in winners)
+    return Elected(*(tuple(map(_pick, some)) for some in (winners, tied, others)))
 
 
 def _preferred(outcome: Outcome) -> tuple[tuple[str, int, int], ...]:
@@ -75,7 +92,8 @@ def election(
         default = len(options) - 1
         ratios = tuple((option, rules.ratio) for option in range(default)) if rules.ratio > 1 else ()
         terms = Terms(default=default, voters=voters, majorities=ratios)
-    return Election(tuple(options), ballots, rules.places, title=title, terms=terms)
+    places = 1 if rules.counting is Counting.SCHULZE else rules.places
+    return Election(tuple(options), ballots, places, title=title, terms=terms)
 
 
 def _order(outcome: Outcome) -> tuple[int, ...]:

@@ -12,7 +12,7 @@ from bot.text import Text
 from commands.poll.asking.cancelling import cancel
 from commands.poll.asking.changes import stay_open
 from commands.poll.details import open_polls, roll_as_json, roll_of
-from commands.poll.managing import add_entry, is_about_rules
+from commands.poll.managing import add_entry
 from commands.poll.results.outcome import outcome_of
 from commands.poll.rules.terms import without_member
 from commands.poll.values import ChangeKind
@@ -32,8 +32,8 @@ def members_removed(call: Call[Session], event: MembersRemoved) -> None:
     if event.cancels:
         for participant in event.participants:
             for poll in polls.not_over(call.tx, call.group.id, participant):
-                # What the group decides about its rules goes on, whoever asked.
-                if not is_about_rules(call.tx, poll):
+                # A poll with a consequence goes on.
+                if not poll.purpose:
                     cancel(call, poll, ChangeKind.WITHDRAWN)
     if event.never:
         for poll in open_polls(call.tx, call.group.id):

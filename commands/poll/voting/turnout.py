@@ -13,7 +13,7 @@ from commands.poll.rules.methods import Method
 from commands.poll.rules.terms import Rules, read_rules
 from commands.poll.rules.turnout import Apart, Needed, after_workdays, needed
 from storage.groups import marks, people
-from storage.polls import charters, participation, rolls
+from storage.polls import participation, rolls
 from storage.polls.objections import PollObjections
 from storage.polls.polls import Poll
 from storage.session import Session
@@ -24,11 +24,7 @@ def with_turnout(
 ) -> Rules:
     """The rules of a poll with the number of votes that decides it, for the group as it is now. `asked_at`: when its
     question was changed last, if it was."""
-    rules, turnout = read_rules(poll.rules), terms_of(tx, poll).turnout
-    if charters.of_poll(
-        tx, poll.id
-    ).purpose:  # Half of the group must vote on its rules, however much time there is.
-        turnout = HALF
+    rules, turnout = read_rules(poll.rules), HALF if poll.needs_half else terms_of(tx, poll).turnout
     if turnout is None or not poll.binding:
         return rules
     number = needed_in(tx, poll.group_id, turnout, rules.method, opens_at, closes_at)

@@ -2,9 +2,31 @@
 
 from __future__ import annotations
 
+import sqlalchemy as sa
+from alembic import op
+
+from storage.db.base import UtcDateTime
+
 revision = "0030"
 down_revision = "0029"
 
 
 def upgrade() -> None:
-    pass
+    consequences_of_polls()
+
+
+def consequences_of_polls() -> None:
+    """A poll knows its consequence, and why that failed."""
+    for column in ("purpose", "subject", "failure"):
+        op.add_column("poll", sa.Column(column, sa.String(), server_default="", nullable=False))
+    op.add_column("poll", sa.Column("needs_half", sa.Boolean(), server_default=sa.false(), nullable=False))
+    op.add_column("poll", sa.Column("failed_at", UtcDateTime(), nullable=True))
+    op.execute(
+        "UPDATE poll SET needs_half = true, purpose = old.purpose, subject = old.subject"
+        " FROM poll_charter AS old WHERE old.poll_id = poll.id AND old.purpose != ''"
+    )
+    op.create_index("ix_poll_subject", "poll", ["subject"])
+    op.create_index("ix_poll_group_failed", "poll", ["group_id", "failed_at"])
+    op.drop_index("ix_poll_charter_subject", "poll_charter")
+    op.drop_column("poll_charter", "purpose")
+    op.drop_column("poll_charter", "subject")

@@ -1,0 +1,73 @@
+"""Polls with a consequence: new rules, an election. It comes at the close, and never fails in silence."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import replace
+from datetime import timedelta
+
+from bot.blocks import Buttons, Paragraph
+from bot.boundary import Reply
+from bot.codec import pack_reply
+from bot.commands import Need
+from bot.feature import Call, Ending
+from bot.refusals import Refusal
+from bot.text import Bold, Text
+from bot.text.phrases import of_group
+from commands.poll.managing import add_entry
+from commands.poll.results import result_json
+from commands.poll.results.outcome import failure_of
+from commands.poll.rules.options import place
+from commands.poll.values import ConsequenceDue
+from commands.poll.views.words import button
+from storage import news
+from storage.groups import groups, people, seats
+from storage.polls import consequences, polls, ties
+from storage.polls.polls import PollBase
+from storage.session import Session
+
+TOLD_FOR = timedelta(days=14)
+"""How long a failure stands in the inbox."""
+
+
+def carry_out(call: Call[Session], poll_key: str, ending: Ending) -> None:
+    """For a poll that has just ended. A tie waits for its draw."""
+    tx, poll = call.tx, polls.find_anywhere(call.tx, poll_key)
+    assert poll is not None, "a poll is never deleted"
+    if (tie := ties.of(tx, poll.id)) is not None and not tie.taken:
+        for seat in seats.facilitators(tx, poll.group_id):
+            news.note(tx, seat.person_id, call.at)
+        return
+    won = result_json.read(poll.result).winners if ending is Ending.PASSED and poll.options else ()
+    asker = seats.last_of(tx, poll.group_id, poll.opener)
+    there = replace(call, group_or_none=people.group_of(tx, poll.group_id), seat_or_none=asker)
+    try:
+        there.emit(ConsequenceDue(poll, ending, tuple(place(pick) - 1 for pick in won)))
+    except Refusal as refusal:
+        failure = pack_reply(Reply((Paragraph(refusal.text), Buttons(refusal.buttons))))
+        polls.change(tx, poll.id, failure=failure, failed_at=call.at)
+        add_entry(there, poll, "poll.not-done", None)
+        for person_id in _told(tx, poll):
+            news.note(tx, person_id, call.at, urgent=True)
+
+
+def _told(tx: Session, poll: PollBase) -> list[int]:
+    """The person who asked. If they have left, the coordinators."""
+    asker = news.persons_of(tx, poll.group_id, [poll.opener])
+    return asker or [seat.person_id for seat in seats.facilitators(tx, poll.group_id) if seat.coordinates]
+
+
+def needs(call: Call[Session]) -> Iterable[Need]:
+    """What could not be done, why, and what to do."""
+    tx, person_id = call.tx, call.person.id
+    for poll in consequences.failed_since(tx, person_id, call.at - TOLD_FOR) if person_id else ():
+        if person_id in _told(tx, poll):
+            why, buttons = failure_of(poll)
+            text = Text("Not done: {question} {why}", question=Bold(poll.question), why=why)
+            yield Need(
+                of_group(groups.elsewhere(tx, call.group_or_none, poll.group_id), text),
+                (*buttons, button(poll, Text("Details"), "poll show")),
+                trouble=True,
+                names=True,
+                key=f"{poll.key} failed",
+            )
