@@ -69,7 +69,7 @@ def _first(tiers: Sequence[Sequence[int]], places: int, drawn: Sequence[int]) ->
             break
         winners += tier
     others = (each for tier in tiers for each in tier if each not in winners)
-    return Elected(*(tuple(map(_pick, some)) for some in (winners, tied, others)))
+    return Elected(tuple(map(_pick, winners)), tuple(map(_pick, tied)), tuple(map(_pick, others)))
 
 
 def _preferred(outcome: Outcome) -> tuple[tuple[str, int, int], ...]:
