@@ -10,6 +10,7 @@ from datetime import datetime, timedelta
 from fractions import Fraction
 from typing import Any
 
+from bot.charters import Terms
 from bot.feature import Call
 from bot.frozen import frozen
 from bot.parse.links import bad_link, is_link
@@ -33,9 +34,7 @@ from storage.polls.polls import Asked, Poll, to_everybody
 from storage.session import Session
 
 WEEK = timedelta(days=7)
-"""How long a poll is open unless somebody says otherwise, and one about the rules at least."""
-HALF = Fraction(1, 2)
-"""The share of those who can vote that must take part in a poll about the rules."""
+"""How long a poll is open unless somebody says otherwise, and one with a consequence at least."""
 SHORTEST, LONGEST = timedelta(minutes=1), timedelta(days=400)
 
 
@@ -52,11 +51,15 @@ class Draft:
 
 
 def draft(call: Call[Session], command: Open, *, decides: bool = False) -> Draft:
-    """Raises Refusal with everything that is wrong with what was asked. `decides`: it is about the rules
-    themselves. So it binds, takes a week, and half must take part."""
+    """Raises Refusal with everything that is wrong with what was asked. `decides`: it has a
+    consequence. So it binds, votes alone decide it, and its feature says how a ranking is counted."""
     faults: list[Fault] = []
     command = _simplified(call, command, faults)
     bounds = charter_limits.bounds_of(call.tx, call.group.id, command.kind, faults)
+    if decides and command.rule:
+        bounds = replace(bounds, terms=replace(bounds.terms, counting="", ratio=""))
+    if is_check_in(command):  # It decides nothing, so the rules for decisions do not hold.
+        bounds = replace(bounds, terms=Terms())
     method = command.method or _usual(bounds, command.options, decides=decides)
     typed = _typed(method, command) | method_options.rules_of_method(bounds, method, command, faults)
     base = bounds.rules(method)
@@ -87,7 +90,7 @@ def draft(call: Call[Session], command: Open, *, decides: bool = False) -> Draft
         raise Refusal(faults[0].text, Why.MALFORMED, tuple(faults))
     rules = rules or Rules(method, **typed)
     if decides:
-        rules = replace(rules, quorum=max(rules.quorum, HALF), declared=False)
+        rules = replace(rules, declared=False)
     if visibility is Visibility.SECRET:
         rules = replace(rules, secret=True, publish=command.publish)
     roll: tuple[RollSize, ...] = ()
@@ -106,6 +109,8 @@ def draft(call: Call[Session], command: Open, *, decides: bool = False) -> Draft
         rules=json.dumps(rules.to_json()),
         visibility=visibility.value,
         binding=binding,
+        is_check_in=is_check_in(command),
+        asked_in=str(call.request.where) if call.request.where.thread else "",
         reasons=bounds.terms.reasons or Reasons.OPTIONAL.value,
         opener=call.seat.number,
         opens_at=opens_at,
@@ -113,6 +118,12 @@ def draft(call: Call[Session], command: Open, *, decides: bool = False) -> Draft
         parts=len(parts),
     )
     return Draft(poll=poll, roll=roll, bounds=bounds, applies=base is not None, parts=parts)
+
+
+def is_check_in(command: Open) -> bool:
+    """What comes again proposes nothing, unless somebody says that it binds, or names its kind in the rules."""
+    is_proposal = command.binding or command.kind or to_everybody(command.method or "")
+    return command.every is not None and not is_proposal
 
 
 def _parts(command: Open, method: Method, faults: list[Fault]) -> tuple[PartText, ...]:
@@ -217,7 +228,7 @@ def share_of(wanted: Fraction | int | Threshold, available: int, faults: list[Fa
 
 
 def _usual(bounds: Bounds, options: tuple[str, ...], *, decides: bool) -> Method:
-    """The method of a poll when nobody says which. A poll about the charter itself is held by a method
+    """The method of a poll when nobody says which. A poll with a consequence is held by a method
     that decides; where the charter has none, by consent, which asks for more than any of them."""
     usual = bounds.method(options, decides=decides)
     if decides and usual is None:
