@@ -8,6 +8,7 @@ from commands import (
     charter,
     decision,
     digest,
+    family,
     group,
     letter,
     meeting,
@@ -19,6 +20,7 @@ from commands import (
     privacy,
     record,
     reminder,
+    request,
     rota,
 )
 from storage.session import Session
@@ -36,6 +38,8 @@ FEATURES: tuple[Feature[Session], ...] = (
     rota.feature,
     digest.feature,
     action.feature,
+    request.feature,
+    family.feature,
     reminder.feature,
     meeting.feature,
     record.feature,

@@ -91,8 +91,12 @@ _LINKS = (
 """A link ends when one of the two is closed."""
 _LIVES = LINK.c.state != sa.literal(LinkState.ENDED.value)
 _SAVE = upsert(LinkRow, ("group_id", "larger_id"), "state", "until", "reason", "changed_by", "changed_at")
-_coordinated = sa.select(SEAT.c.id).where(SEAT.c.person_id == sa.bindparam("person", type_=sa.Integer), COORDINATES)
-WAITING = tuple(_coordinated.join(LINK, end == SEAT.c.group_id) for end in (LINK.c.group_id, LINK.c.larger_id))
+_coordinated = sa.select(SEAT.c.id).where(
+    SEAT.c.person_id == sa.bindparam("person", type_=sa.Integer), COORDINATES
+)
+WAITING = tuple(
+    _coordinated.join(LINK, end == SEAT.c.group_id) for end in (LINK.c.group_id, LINK.c.larger_id)
+)
 """For `Overview.sought`."""
 
 
@@ -146,7 +150,9 @@ def members(tx: Transaction, group_id: int) -> list[Group]:
 
 @rows(as_group)
 def _members(group_id: int, larger_id: int) -> Statement:
-    below = sa.select(LINK.c.group_id).where(LINK.c.larger_id.in_([group_id, larger_id]), LINK.c.state == _AGREED)
+    below = sa.select(LINK.c.group_id).where(
+        LINK.c.larger_id.in_([group_id, larger_id]), LINK.c.state == _AGREED
+    )
     ids = sa.union(below, sa.select(sa.cast(larger_id, sa.Integer)))
     living = GROUP.c.id.in_(ids), GROUP.c.id != group_id, GROUP.c.stage != _CLOSED
     return sa.select(*GROUP_COLUMNS).where(*living).order_by(GROUP.c.folded, GROUP.c.id)

@@ -58,11 +58,11 @@ class RequestBase(Model):
 
 
 class RequestRow(RequestBase, table=True):
-    __tablename__ = "request"
+    __tablename__ = "group_request"
 
 
 class SideBase(Model):
-    request_id: int = Field(foreign_key="request.id", primary_key=True)
+    request_id: int = Field(foreign_key="group_request.id", primary_key=True)
     group_id: int = Field(foreign_key="group.id", primary_key=True)
     number: int
     given_by: int
@@ -141,7 +141,7 @@ class Step(Model):
     """What the group `group_id` did. `to_id`: the group that has it from then on, if that changed."""
 
     id: int = Field(default=None, primary_key=True)
-    request_id: int = Field(foreign_key="request.id", index=True)
+    request_id: int = Field(foreign_key="group_request.id", index=True)
     group_id: int
     kind: KeptText
     to_id: int = 0
@@ -162,6 +162,10 @@ class Receiver:
 
     other: OtherGroup | None
     """None: anybody."""
+
+    @property
+    def typed(self) -> str:
+        return self.other.typed if self.other else "anybody"
 
 
 REQUEST, SIDE, STEP = table(RequestRow), table(SideRow), table(StepRow)
@@ -194,7 +198,12 @@ def of_asker(key: str) -> Statement:
 
 @rows(Request)
 def listed(
-    group_id: int, is_open: bool, most: int, skip: int = 0, public_since: datetime = ALWAYS, public: bool = False
+    group_id: int,
+    is_open: bool,
+    most: int,
+    skip: int = 0,
+    public_since: datetime = ALWAYS,
+    public: bool = False,
 ) -> Statement:
     """Open ones: those that owe an answer first, by date. Others: the newest first. For the `public`, only what they
     may read."""
@@ -214,7 +223,9 @@ def for_person(person_id: int, is_open: bool, changed_after: datetime) -> Statem
     has_taken = (REQUEST.c.holder_id == SEAT.c.group_id) & (REQUEST.c.taken_by == SEAT.c.number)
     query = _REQUESTS.add_columns(sa.type_coerce(FACILITATES | has_taken, sa.Boolean).label("is_theirs"))
     query = query.join(SEAT, SEAT.c.group_id == SIDE.c.group_id).where(SEAT.c.person_id == person_id, PRESENT)
-    return query.where(SIDE.c.is_open == is_open, SIDE.c.changed_at > changed_after).order_by(REQUEST.c.due_at)
+    return query.where(SIDE.c.is_open == is_open, SIDE.c.changed_at > changed_after).order_by(
+        REQUEST.c.due_at
+    )
 
 
 @rows(Side)
@@ -250,7 +261,9 @@ def untouched(by: int, to: int) -> Statement:
 
 @one(int)
 def from_strangers(group_id: int, since: datetime) -> Statement:
-    return sa.select(sa.func.count()).where(SIDE.c.group_id == group_id, SIDE.c.is_unknown, SIDE.c.since > since)
+    return sa.select(sa.func.count()).where(
+        SIDE.c.group_id == group_id, SIDE.c.is_unknown, SIDE.c.since > since
+    )
 
 
 @rows(as_group)

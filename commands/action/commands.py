@@ -22,7 +22,9 @@ from commands.action.rules import Status
 from storage.actions import Action
 from storage.groups.seats import MemberSeat
 from storage.meetings import Meeting
+from storage.polls.objections import Objection
 from storage.polls.polls import Poll
+from storage.requests import Receiver, Request
 
 Owners = tuple[MemberSeat, ...]
 _line = Line(about=Text("a label to gather actions by"), most=60)
@@ -42,9 +44,9 @@ class Add(Command):
 
     text: Annotated[str, Line(about=Text("what is to be done"), label=Text("What needs to be done?"))]
     who: Annotated[
-        Owners | None,
+        Owners | Receiver | None,
         Record(
-            "owners",
+            "owners or group",
             about=Text("who does it, or nobody for you"),
             label=Text("Who does it?"),
             hint=Text("Leave empty if it is you."),
@@ -56,6 +58,33 @@ class Add(Command):
     poll: Annotated[Poll | None, Record("poll", about=Text("the closed poll that it follows up"))] = None
     meeting: Annotated[
         Meeting | None, Record("meeting", about=Text("the meeting that goes on behind it"), hidden=True)
+    ] = None
+
+
+class Mediate(Command):
+    path = "action mediate"
+    title, submit = Text("Ask a mediator"), Text("Add action")
+    about = Text("Ask a person or a group to mediate")
+    form = ("due",)
+    example = Text('/action mediate "Find a date that suits both" who:@ben')
+
+    text: Annotated[str, Line(about=Text("what is to be done"), label=Text("What needs to be done?"))]
+    who: Annotated[
+        Owners | Receiver,
+        Record(
+            "owners or group",
+            about=Text("who does it"),
+            label=Text("Who mediates?"),
+            hint=Text("The name of a member, or of another group."),
+            words=True,
+        ),
+    ]
+    due: Annotated[datetime | None, Moment(about=Text("by when"), label=Text("Due"), day=True)] = None
+    request: Annotated[
+        Request | None, Record("request", about=Text("which request, such as Q-1"), hidden=True)
+    ] = None
+    objection: Annotated[
+        Objection | None, Record("objection", about=Text("which objection, such as O-1"), hidden=True)
     ] = None
 
 

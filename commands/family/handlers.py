@@ -11,12 +11,12 @@ from bot.addresses import ChannelRef, MessageRef
 from bot.blocks import Block, Buttons, Heading, Paragraph, button
 from bot.boundary import Form, Input, Reply
 from bot.commands import Need
+from bot.due_dates import due_in
 from bot.endings import changed_since, undo_step
 from bot.feature import Call
-from bot.moments.zones import ends_there
 from bot.record import chain
 from bot.record.chain import Canonical
-from bot.refusals import Refusal, in_the_past, not_allowed
+from bot.refusals import Refusal, not_allowed
 from bot.reports import Item, ReportContext
 from bot.text import Day, Text, Words
 from bot.text import Link as Hyperlink
@@ -38,7 +38,10 @@ def join(call: Call[Session], command: Join) -> Reply:
     tx, group, larger = call.tx, call.group, command.larger.group
     present = family.upward(tx, group.id)
     if present is not None and present.state == LinkState.AGREED and present.larger_id == larger.id:
-        text = Text("Your group is part of {group} already. Only that group can change the mandate.", group=larger.name)
+        text = Text(
+            "Your group is part of {group} already. Only that group can change the mandate.",
+            group=larger.name,
+        )
         raise not_allowed(text)
     if present is not None and present.larger_id != larger.id:
         text = Text("{said} A group is part of one other group at most.", said=views.stands(present, call.at))
@@ -49,20 +52,34 @@ def join(call: Call[Session], command: Join) -> Reply:
         if earlier is not None and (again := earlier.changed_at + MONTH) > call.at:
             raise Refusal(Text("You can ask {group} again from {day}.", group=larger.name, day=Day(again)))
         if family.proposed_since(tx, larger.id, call.at - WEEK) >= MOST_PROPOSED:
-            text = Text("Many new groups have asked {group} this week. Try again next week, or join it first.", group=larger.name)
+            text = Text(
+                "Many new groups have asked {group} this week. Try again next week, or join it first.",
+                group=larger.name,
+            )
             raise Refusal(text)
-    until = _until(call, command.until, larger.zone) if command.until else None
-    new = LinkBase(group_id=group.id, larger_id=larger.id, state=LinkState.PROPOSED, until=until, changed_by=0, changed_at=call.at)
+    until = due_in(call, "until", command.until, larger.zone) if command.until else None
+    new = LinkBase(
+        group_id=group.id,
+        larger_id=larger.id,
+        state=LinkState.PROPOSED,
+        until=until,
+        changed_by=0,
+        changed_at=call.at,
+    )
     link = _save(call, new, "family.proposed")
     coordinates = any(seat.person_id == call.person.id for seat in seats.coordinators(tx, larger.id))
     buttons = (*(views.buttons(link, larger.id)[:1] if coordinates else ()), *views.buttons(link, group.id))
-    waits = Paragraph(Text("A coordinator there has to agree. Then its other parts see your name and can ask you."))
+    waits = Paragraph(
+        Text("A coordinator there has to agree. Then its other parts see your name and can ask you.")
+    )
     return Reply((Paragraph(views.stands(link, call.at)), waits, Buttons(buttons)))
 
 
 def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
     """A public group is in no menu, so its name can be typed."""
-    return form.map_fields(lambda field: replace(field, input=Input.TEXT, most=200) if field.name == "larger" else field)
+    return form.map_fields(
+        lambda field: replace(field, input=Input.TEXT, most=200) if field.name == "larger" else field
+    )
 
 
 def _must_not_circle(tx: Session, part_id: int, larger_id: int) -> None:
@@ -71,13 +88,6 @@ def _must_not_circle(tx: Session, part_id: int, larger_id: int) -> None:
         if above.larger_id == part_id:
             raise Refusal(Text("A group cannot be part of one of its own parts."))
         above = family.mandate(tx, above.larger_id)
-
-
-def _until(call: Call[Session], typed: datetime, zone: str) -> datetime:
-    if typed <= call.at:
-        raise in_the_past("until", typed)
-    until = ends_there(typed, call.reader.zone, zone)
-    return until if until > call.at else typed
 
 
 def may_agree(call: Call[Session], link: Link) -> None:
@@ -114,7 +124,7 @@ def may_extend(call: Call[Session], link: Link) -> None:
 def extend(call: Call[Session], command: Extend) -> Reply:
     """With a reason that both groups read, as W3C does for charters."""
     may_extend(call, command.part)
-    changes = {"until": _until(call, command.until, call.group.zone), "reason": command.reason}
+    changes = {"until": due_in(call, "until", command.until, call.group.zone), "reason": command.reason}
     return _change(call, Extend, command.part, "family.extended", changes)
 
 
@@ -123,16 +133,23 @@ def end(call: Call[Session], command: End) -> Reply:
     return _change(call, End, command.other, "family.ended", {"state": LinkState.ENDED})
 
 
-def _change(call: Call[Session], command: type[Extend | End], link: Link, entry: str, changes: Mapping[str, Any]) -> Reply:
+def _change(
+    call: Call[Session], command: type[Extend | End], link: Link, entry: str, changes: Mapping[str, Any]
+) -> Reply:
     now = _save(call, link.model_copy(update=changes), entry)
     was = link.model_dump(include={"group_id", "larger_id", "state", "until", "reason"})
-    return Reply((Paragraph(views.stands(now, call.at)), Buttons(undo_step(call, command, was=was, at=call.at))))
+    return Reply(
+        (Paragraph(views.stands(now, call.at)), Buttons(undo_step(call, command, was=was, at=call.at)))
+    )
 
 
 def restore(call: Call[Session], before: Mapping[str, Any]) -> Reply:
     was, tx = before["was"], call.tx
     link, present = family.between(tx, was["group_id"], was["larger_id"]), family.upward(tx, was["group_id"])
-    if link is None or (link.changed_by, link.changed_at) != (call.group.id, datetime.fromisoformat(before["at"])):
+    if link is None or (link.changed_by, link.changed_at) != (
+        call.group.id,
+        datetime.fromisoformat(before["at"]),
+    ):
         raise changed_since()
     if link.state == LinkState.ENDED:
         if present is not None:
@@ -155,7 +172,9 @@ def _save(call: Call[Session], new: LinkBase, entry: str) -> Link:
     if entry == "family.extended":
         facts["reason"] = link.reason
     for group_id in (own, link.other(own)):
-        record.append(tx, group_id, entry, call.at, by=call.seat.number if group_id == own else None, facts=facts)
+        record.append(
+            tx, group_id, entry, call.at, by=call.seat.number if group_id == own else None, facts=facts
+        )
     _tell(call, link.other(own))
     page.refresh(tx, link.group_id)
     outbox.cancel_timers(tx, Follow.path, link.key)
@@ -205,7 +224,9 @@ def on_group_page(call: Call[Session]) -> Iterable[Block]:
         is_public = other.public_from is not None and other.public_from <= call.at
         if link.state != LinkState.AGREED or (call.is_outside and not is_public):
             continue
-        leads = Text("{text}", text=Hyperlink(other.name, MessageRef(ChannelRef("web", "", other.address), "")))
+        leads = Text(
+            "{text}", text=Hyperlink(other.name, MessageRef(ChannelRef("web", "", other.address), ""))
+        )
         name = {"larger" if own == link.group_id else "part": leads} if is_public else {}
         since = people.group_of(tx, link.larger_id).public_from
         with_reason = not call.is_outside or (since is not None and since <= link.changed_at)
@@ -224,10 +245,19 @@ def needs(call: Call[Session]) -> Iterable[Need]:
     tx, at = call.tx, call.at
     for group in groups.groups_of(tx, call.person.id or 0):
         for link in family.of_group(tx, group.id, at - LATELY) if group.coordinates else ():
-            is_larger, until = link.larger_id == group.id, link.until if link.state == LinkState.AGREED else None
-            decides = is_larger and (link.state == LinkState.PROPOSED or (until is not None and until - MONTH <= at))
+            is_larger, until = (
+                link.larger_id == group.id,
+                link.until if link.state == LinkState.AGREED else None,
+            )
+            decides = is_larger and (
+                link.state == LinkState.PROPOSED or (until is not None and until - MONTH <= at)
+            )
             is_news = link.changed_by != group.id and link.changed_at > at - LATELY
             if decides or is_news or (until is not None and until <= at < until + LATELY):
                 text = of_group(groups.elsewhere(tx, call.group_or_none, group.id), views.stands(link, at))
-                buttons = views.buttons(link, group.id) if decides else (button(Text("Details"), Show.path, group.id),)
+                buttons = (
+                    views.buttons(link, group.id)
+                    if decides
+                    else (button(Text("Details"), Show.path, group.id),)
+                )
                 yield Need(text, buttons, key=link.key if is_larger else f"{link.key} {group.id}")

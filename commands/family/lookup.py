@@ -23,22 +23,28 @@ def _known(call: Call[Session]) -> list[OtherGroup]:
     """The family, the caller's other groups, and groups with which there were requests."""
     tx, own = call.tx, call.group.id
     mine = groups.groups_of(tx, call.person.id) if call.person.id is not None else []
-    joined = (people.group_of(tx, each.id) for each in mine if each.is_present and each.stage is not Stage.CLOSED)
+    joined = (
+        people.group_of(tx, each.id) for each in mine if each.is_present and each.stage is not Stage.CLOSED
+    )
     close = {group.id: group for group in (*family.members(tx, own), *joined) if group.id != own}
     partners = [group for group in requests.partners(tx, own) if group.id not in close]
     every = [*close.values(), *partners]
     names = [folded(group.name) for group in every]
     return [
-        OtherGroup(group, group.name if names.count(name) == 1 else _unique(call, group), group.id in close, True)
+        OtherGroup(
+            group, group.name if names.count(name) == 1 else _unique(call, group), group.id in close, True
+        )
         for group, name in zip(every, names, strict=True)
     ]
 
 
 def find_group(call: Call[Session], typed: str, is_key: bool) -> OtherGroup:
-    """By its name, or the address of its page. A known group comes first: nobody gets its requests by taking its name."""
+    """By its name, or its page's address. Known groups come first: taking their name gets nobody their requests."""
     tx, name = call.tx, folded(typed)
     address = typed.strip().rstrip("/").rpartition("/")[2].casefold()
-    on_page = groups.at(tx, str(ChannelRef("web", "", address))) if address.replace("-", "").isalnum() else None
+    on_page = (
+        groups.at(tx, str(ChannelRef("web", "", address))) if address.replace("-", "").isalnum() else None
+    )
     known = _known(call) if call.seat_or_none else []
     found = [each for each in known if name == folded(each.group.name) or typed == each.group.key]
     if not found:
@@ -57,7 +63,9 @@ def find_group(call: Call[Session], typed: str, is_key: bool) -> OtherGroup:
         return found[0]
     if name == folded(call.group.name):
         raise not_found(Text("This is your own group. Name another one."))
-    text = Text("I find no group “{name}”. To find a group without a public page, you must be in it.", name=typed)
+    text = Text(
+        "I find no group “{name}”. To find a group without a public page, you must be in it.", name=typed
+    )
     raise not_found(text)
 
 
@@ -87,9 +95,13 @@ def find_link(call: Call[Session], typed: str, is_key: bool) -> Link:
         found = [*filter(None, [family.between(call.tx, part_id, larger_id)])]
     else:
         own = call.group.id
-        found = [each for each in _links(call) if typed == each.key or folded(typed) == folded(each.name_for(own))]
+        found = [
+            each for each in _links(call) if typed == each.key or folded(typed) == folded(each.name_for(own))
+        ]
     if len(found) > 1:
-        raise not_found(Text("Several groups have this name. Use the buttons in {list}.", list=Code("/family")))
+        raise not_found(
+            Text("Several groups have this name. Use the buttons in {list}.", list=Code("/family"))
+        )
     if not found:
         raise not_found(Text("There is no link with this group. To see all: {list}", list=Code("/family")))
     return found[0]

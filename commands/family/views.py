@@ -18,20 +18,35 @@ def mandate(link: Link, at: datetime) -> Words | None:
     if link.until is None:
         return None
     day = Day(link.until, link.zone)
-    return Text("The mandate ended {day}.", day=day) if link.has_ended(at) else Text("Mandate until {day}.", day=day)
+    return (
+        Text("The mandate ended {day}.", day=day)
+        if link.has_ended(at)
+        else Text("Mandate until {day}.", day=day)
+    )
 
 
-def stands(link: Link, at: datetime, *, with_reason: bool = True, part: Words | None = None, larger: Words | None = None) -> Words:
+def stands(
+    link: Link,
+    at: datetime,
+    *,
+    with_reason: bool = True,
+    part: Words | None = None,
+    larger: Words | None = None,
+) -> Words:
     """The same sentences for both groups. `part`, `larger`: their names as links."""
     part, larger = part or verbatim(link.part), larger or verbatim(link.larger)
     match LinkState(link.state):
         case LinkState.PROPOSED:
-            return _and(Text("{part} asks to become part of {larger}.", part=part, larger=larger), mandate(link, at))
+            return _and(
+                Text("{part} asks to become part of {larger}.", part=part, larger=larger), mandate(link, at)
+            )
         case LinkState.ENDED:
             return Text("{part} is not part of {larger}.", part=part, larger=larger)
         case LinkState.AGREED:
             text = _and(Text("{part} is part of {larger}.", part=part, larger=larger), mandate(link, at))
-            return _and(text, Text("Reason: {reason}", reason=link.reason) if with_reason and link.reason else None)
+            return _and(
+                text, Text("Reason: {reason}", reason=link.reason) if with_reason and link.reason else None
+            )
 
 
 def version(link: Link) -> str:

@@ -25,8 +25,20 @@ feature = Feature[Session](
         Handler(commands.Dispute, handlers.dispute, {"request": guards.may_dispute}, undo=restore),
         Handler(commands.Consult, handlers.consult, {"request": guards.may_hand_over}),
         Handler(commands.Accept, handlers.accept, {"request": guards.may_accept}, undo=restore),
-        Handler(commands.Decline, handlers.decline, {"request": guards.may_decline}, question=ask_whether_ended, undo=restore),
-        Handler(commands.Withdraw, handlers.withdraw, {"request": guards.may_withdraw}, question=ask_whether_ended, undo=restore),
+        Handler(
+            commands.Decline,
+            handlers.decline,
+            {"request": guards.may_decline},
+            question=ask_whether_ended,
+            undo=restore,
+        ),
+        Handler(
+            commands.Withdraw,
+            handlers.withdraw,
+            {"request": guards.may_withdraw},
+            question=ask_whether_ended,
+            undo=restore,
+        ),
         Handler(commands.Follow, handlers.follow),
     ),
     records=(
@@ -38,17 +50,15 @@ feature = Feature[Session](
             which=Text("Which request do you mean?"),
             began=lookup.public_since,
         ),
-        Lookup(
-            "receiver",
-            lookup.find_receiver,
-            lookup.suggest_receivers,
-            lambda receiver: receiver.other.typed if receiver.other else lookup.ANYBODY,
-        ),
+        Lookup("receiver", lookup.find_receiver, lookup.suggest_receivers, lambda receiver: receiver.typed),
     ),
     messages=(Message(steps.OFFER, show.offer_card), Message(steps.ANSWER, show.answer_card)),
     on={ConsequenceDue: handlers.call_ended},
     overview=Overview(
-        waits=(show.needs,), sought=(requests.WAITING,), lines={Section.WORK: show.work}, page=show.on_group_page
+        waits=(show.needs,),
+        sought=(requests.WAITING,),
+        lines={Section.WORK: show.work},
+        page=show.on_group_page,
     ),
     # None is a `PublicEntry`: they have the words of other groups.
     entries={

@@ -98,7 +98,9 @@ class Move(OfRequest):
     form = ("reason",)
     example = Text('/request due Q-1 "next friday"')
 
-    when: Annotated[datetime, Moment(about=Text("by when"), label=Text("Answer by"), day=True, moves="due_at")]
+    when: Annotated[
+        datetime, Moment(about=Text("by when"), label=Text("Answer by"), day=True, moves="due_at")
+    ]
     reason: Annotated[str, _WHY] = ""
 
 
@@ -112,7 +114,11 @@ class Answer(OfRequest):
     text: Annotated[str, Lines(about=Text("your answer"), label=Text("Your answer"), most=ANSWER)]
     interim: Annotated[
         bool,
-        Flag(about=Text("yes: you are still working on it"), label=Text("Is more to come?"), tick=Text("We are still working on it")),
+        Flag(
+            about=Text("yes: you are still working on it"),
+            label=Text("Is more to come?"),
+            tick=Text("We are still working on it"),
+        ),
     ] = False
 
 
@@ -129,7 +135,9 @@ class Pass(OfRequest):
     to: Annotated[
         OtherGroup, Record("other group", about=Text("which group"), label=_WHICH_GROUP, words=True)
     ]
-    note: Annotated[str, Lines(about=Text("what they should know"), label=Text("What should they know?"), most=REASON)] = ""
+    note: Annotated[
+        str, Lines(about=Text("what they should know"), label=Text("What should they know?"), most=REASON)
+    ] = ""
 
 
 class Decline(OfRequest):

@@ -1,4 +1,4 @@
-"""Who may do what with a request, and which group may ask which. Each raises Refusal. What is refused is not offered."""
+"""Who may do what with a request, and which group may ask which. Each raises Refusal."""
 
 from __future__ import annotations
 
@@ -108,7 +108,11 @@ def may_dispute(call: Call[Session], request: Request) -> None:
 def must_have_mandate(call: Call[Session], group_id: int) -> None:
     link = family.mandate(call.tx, group_id)
     if link is not None and link.until is not None and link.has_ended(call.at):
-        text = Text("The mandate of {group} ended {day}. Its larger group can extend it.", group=link.part, day=Day(link.until, link.zone))
+        text = Text(
+            "The mandate of {group} ended {day}. Its larger group can extend it.",
+            group=link.part,
+            day=Day(link.until, link.zone),
+        )
         raise Refusal(text)
 
 
@@ -128,7 +132,11 @@ def must_be_heard(call: Call[Session], other: OtherGroup) -> None:
     must_have_mandate(call, group.id)
     show = (button(Text("Show requests"), "request list", own),)
     if requests.untouched(tx, own, group.id) >= MOST_WAITING:
-        text = Text("{most} of your requests wait at {group}. Withdraw one, or wait until one is taken up.", most=MOST_WAITING, group=group.name)
+        text = Text(
+            "{most} of your requests wait at {group}. Withdraw one, or wait until one is taken up.",
+            most=MOST_WAITING,
+            group=group.name,
+        )
         raise Refusal(text, buttons=show)
     newest = requests.given(tx, own, group.id, MOST_A_DAY)
     if call.registry.has_budgets and len(newest) == MOST_A_DAY and newest[-1].since >= today(call):
@@ -141,7 +149,10 @@ def must_be_heard(call: Call[Session], other: OtherGroup) -> None:
     if newest and (again := newest[0].changed_at + WEEK) > call.at:
         raise Refusal(Text("You can ask {group} again from {day}.", group=group.name, day=Day(again)))
     if requests.from_strangers(tx, group.id, call.at - WEEK) >= MOST_WAITING:
-        text = Text("Many new groups have asked {group} this week. Try again next week, or join it first.", group=group.name)
+        text = Text(
+            "Many new groups have asked {group} this week. Try again next week, or join it first.",
+            group=group.name,
+        )
         raise Refusal(text)
 
 

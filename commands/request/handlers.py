@@ -4,20 +4,32 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import replace
-from datetime import datetime, timedelta
+from datetime import timedelta
 from typing import Any
 
 from bot.blocks import Button, Small
 from bot.boundary import Field, Form, Input, Reply
 from bot.commands import Command
+from bot.due_dates import due_in
 from bot.feature import Call, Ending
-from bot.moments.zones import ends_there
 from bot.offers import Question, undo
-from bot.refusals import Refusal, in_the_past, malformed
+from bot.refusals import Refusal, malformed
 from bot.text import Text, Words
 from commands.poll.api import asking
 from commands.request import guards, steps, views
-from commands.request.commands import Accept, Answer, Ask, Consult, Decline, Dispute, Follow, Move, Pass, Take, Withdraw
+from commands.request.commands import (
+    Accept,
+    Answer,
+    Ask,
+    Consult,
+    Decline,
+    Dispute,
+    Follow,
+    Move,
+    Pass,
+    Take,
+    Withdraw,
+)
 from commands.request.lookup import read
 from commands.request.rules import USUAL, WEEK, Kind
 from storage import family, requests
@@ -30,17 +42,12 @@ _LEAST = timedelta(days=2)
 """How long members are asked at least, also if the answer is due sooner."""
 
 
-def _due(call: Call[Session], field: str, typed: datetime, zone: str) -> datetime:
-    if typed <= call.at:
-        raise in_the_past(field, typed)
-    due = ends_there(typed, call.reader.zone, zone)
-    return due if due > call.at else typed
-
-
 def _give(call: Call[Session], request_id: int, other: OtherGroup, *, is_unknown: bool = False) -> None:
     link = family.mandate(call.tx, call.group.id)
     is_advice = link is not None and link.larger_id == other.group.id
-    steps.add_side(call, request_id, other.group.id, call.group.id, is_advice=is_advice, is_unknown=is_unknown)
+    steps.add_side(
+        call, request_id, other.group.id, call.group.id, is_advice=is_advice, is_unknown=is_unknown
+    )
 
 
 def _confirm(call: Call[Session], word: Words, request: Request, *buttons: Button, typed: str = "") -> Reply:
@@ -67,7 +74,7 @@ def restore(call: Call[Session], before: Mapping[str, Any]) -> Reply:
 
 def ask(call: Call[Session], command: Ask) -> Reply:
     tx, group, other = call.tx, call.group, command.who.other
-    due_at = _due(call, "due", command.due, group.zone) if command.due else call.at + USUAL
+    due_at = due_in(call, "due", command.due, group.zone) if command.due else call.at + USUAL
     guards.must_have_mandate(call, group.id)
     if other is None:
         guards.may_offer(call)
@@ -89,7 +96,9 @@ def ask(call: Call[Session], command: Ask) -> Reply:
     reply = _confirm(call, Text("Asked:"), request, *undo(Withdraw.path, *views.details(request).values))
     if other is None or other.group.public_from is None or group.public_from is not None:
         return reply
-    return Reply((*reply.blocks, Small(Text("It does not stand on their public page, because your group has none."))))
+    return Reply(
+        (*reply.blocks, Small(Text("It does not stand on their public page, because your group has none.")))
+    )
 
 
 def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
@@ -148,7 +157,7 @@ def move(call: Call[Session], command: Move) -> Reply:
     """By it the group that has the request also says that it has received it."""
     request = command.request
     guards.may_move(call, request)
-    changes: dict[str, Any] = {"due_at": _due(call, "when", command.when, request.zone)}
+    changes: dict[str, Any] = {"due_at": due_in(call, "when", command.when, request.zone)}
     if request.holder_id != call.group.id and changes["due_at"] < request.due_at:
         raise malformed("when", Text("You can only give more time. Choose a later day."))
     if request.holder_id == call.group.id and request.state == Status.WAITING:
@@ -178,14 +187,27 @@ def pass_on(call: Call[Session], command: Pass) -> Reply:
     sides = {side.group_id: side for side in requests.sides(call.tx, request.id)}
     earlier, name = sides.get(other.group.id), other.group.name
     if earlier is not None and not earlier.left_at and earlier.given_by != call.group.id:
-        raise malformed("to", Text("This request came by way of {group}. Answer it, or give it back.", group=name))
+        raise malformed(
+            "to", Text("This request came by way of {group}. Answer it, or give it back.", group=name)
+        )
     if guards.is_stranger(call, other):
-        raise malformed("to", Text("{group} does not know your group yet. Send it a request of your own.", group=name))
+        raise malformed(
+            "to", Text("{group} does not know your group yet. Send it a request of your own.", group=name)
+        )
     guards.must_be_heard(call, other)
     before = steps.snapshot(call.tx, request)
     _give(call, request.id, other)
     changes: dict[str, Any] = {"state": Status.WAITING, "holder_id": other.group.id, "taken_by": 0}
-    return _step(call, Pass, request, Kind.PASSED, Text("Passed on:", context="request"), text=command.note, before=before, **changes)
+    return _step(
+        call,
+        Pass,
+        request,
+        Kind.PASSED,
+        Text("Passed on:", context="request"),
+        text=command.note,
+        before=before,
+        **changes,
+    )
 
 
 def decline(call: Call[Session], command: Decline) -> Reply:
@@ -200,7 +222,16 @@ def decline(call: Call[Session], command: Decline) -> Reply:
         changes = {"state": Status.OFFERED, "holder_id": 0, "taken_by": 0}
         changes["due_at"] = max(request.due_at, call.at + WEEK)
         steps.offer(call, request)
-    return _step(call, Decline, request, Kind.DECLINED, Text("Given back:"), text=command.reason, before=before, **changes)
+    return _step(
+        call,
+        Decline,
+        request,
+        Kind.DECLINED,
+        Text("Given back:"),
+        text=command.reason,
+        before=before,
+        **changes,
+    )
 
 
 def consult(call: Call[Session], command: Consult) -> Reply:
@@ -208,12 +239,18 @@ def consult(call: Call[Session], command: Consult) -> Reply:
     request, since = command.request, call.group.public_from
     guards.may_hand_over(call, request)
     if not command.question and since is not None and since <= call.at and not request.is_public:
-        text = Text("This request is not public, and your call will be. Write the proposal in your own words.")
+        text = Text(
+            "This request is not public, and your call will be. Write the proposal in your own words."
+        )
         raise malformed("question", text)
     lasts = max(min(WEEK, request.due_at - call.at), _LEAST)
-    posted = asking.call_for(call, command.question or request.text, lasts, purpose=PURPOSE, subject=request.key)
+    posted = asking.call_for(
+        call, command.question or request.text, lasts, purpose=PURPOSE, subject=request.key
+    )
     steps.take(call, request, Kind.CONSULTED, state=Status.CONSIDERED)
-    return Reply((*posted.blocks, Small(Text("The result goes back by itself, as your answer."), request.short)))
+    return Reply(
+        (*posted.blocks, Small(Text("The result goes back by itself, as your answer."), request.short))
+    )
 
 
 def call_ended(call: Call[Session], event: asking.ConsequenceDue) -> None:

@@ -46,7 +46,11 @@ def find(call: Call[Session], typed: str, is_key: bool) -> Request:
 def suggest(call: Call[Session], typed: str, suits: Suits) -> Sequence[Suggestion]:
     if call.group_or_none is None:
         return ()
-    every = (each for is_open in (True, False) for each in requests.listed(call.tx, call.group.id, is_open, 4 * SUGGESTED))
+    every = (
+        each
+        for is_open in (True, False)
+        for each in requests.listed(call.tx, call.group.id, is_open, 4 * SUGGESTED)
+    )
     matches = matching(every, typed, suits, lambda each: f"{each.short} {each.text}")
     return [Suggestion(each.short, views.label(each)) for each in matches[:SUGGESTED]]
 
@@ -74,7 +78,9 @@ def read(call: Call[Session], request: Request, *, with_steps: bool = False) -> 
     return reading(call.tx, request, call.at, public=call.is_outside, with_steps=with_steps)
 
 
-def reading(tx: Session, request: Request, at: datetime, *, public: bool = False, with_steps: bool = False) -> Reading:
+def reading(
+    tx: Session, request: Request, at: datetime, *, public: bool = False, with_steps: bool = False
+) -> Reading:
     """For a member of the group that has `request`, or for the `public`. All views are made of this alone.
 
     A private group is named only to its family, and to the groups that it deals with itself. The public reads neither
@@ -83,10 +89,17 @@ def reading(tx: Session, request: Request, at: datetime, *, public: bool = False
     sides = {side.group_id: side for side in requests.sides(tx, request.id)}
     known = {request.group_id}
     if not public:
-        known |= {request.given_by, *(each.group_id for each in sides.values() if each.given_by == request.group_id)}
+        known |= {
+            request.given_by,
+            *(each.group_id for each in sides.values() if each.given_by == request.group_id),
+        }
         if sides.keys() - known:
             known |= {group.id for group in family.members(tx, request.group_id)}
-    names = {each.group_id: verbatim(each.name) for each in sides.values() if each.group_id in known or each.was_public(at)}
+    names = {
+        each.group_id: verbatim(each.name)
+        for each in sides.values()
+        if each.group_id in known or each.was_public(at)
+    }
     text = request.text
     if request.is_unknown:  # Any group can call itself "Board of ICANN".
         names[request.asker_id] = marked(sides[request.asker_id].name, Text("name chosen by the group"))
@@ -106,7 +119,9 @@ def _step(tx: Session, step: Step, by: Side | None, request: Request, *, public:
     if public and (by is None or not by.was_public(poll.opens_at if poll else step.at)):
         return StepReading(step, None)
     if poll is None or poll.ended_at is None:
-        return StepReading(step, verbatim(unlinked(step.text) if request.is_unknown else step.text) if step.text else None)
+        return StepReading(
+            step, verbatim(unlinked(step.text) if request.is_unknown else step.text) if step.text else None
+        )
     outcome = outcome_of(tx, poll, public=True)  # Each group reads the same, and none a single vote.
     said: Words = outcome.full
     if poll.question != request.text:

@@ -39,7 +39,8 @@ def _buttons(call: Call[Session], request: Request) -> list[Button]:
     possible = [
         each
         for each in views.all_buttons(request)
-        if can_use(call, spec_of(handlers[each.path].command)) and handlers[each.path].takes(call, "request", request)
+        if can_use(call, spec_of(handlers[each.path].command))
+        and handlers[each.path].takes(call, "request", request)
     ]
     mediates = possible and request.state == Status.DISPUTED
     return [*possible, views.mediator(request)] if mediates else possible
@@ -47,7 +48,9 @@ def _buttons(call: Call[Session], request: Request) -> list[Button]:
 
 def show(call: Call[Session], command: Show) -> Reply:
     request = command.request
-    return Reply(views.shown(read(call, request, with_steps=True), _buttons(call, request), is_page=call.is_page))
+    return Reply(
+        views.shown(read(call, request, with_steps=True), _buttons(call, request), is_page=call.is_page)
+    )
 
 
 def _listed(call: Call[Session], *, is_open: bool, most: int, skip: int = 0) -> list[Request]:
@@ -63,7 +66,9 @@ def list_requests(call: Call[Session], command: List) -> Reply:
     buttons = [other if closed else button(Text("Requests that are over"), List.path, group_id, closed="yes")]
     if len(found) > most:
         following = Text("Next", context="page")
-        buttons.insert(0, next_page(following, List.path, group_id, command.page, closed="yes" if closed else ""))
+        buttons.insert(
+            0, next_page(following, List.path, group_id, command.page, closed="yes" if closed else "")
+        )
     if can_use(call, spec_of(Ask)):
         buttons.append(button(Text("Ask another group"), Ask.path, group_id))
     readings = [read(call, each) for each in found[:most]]
@@ -83,7 +88,9 @@ def work(context: ReportContext[Session]) -> Iterable[Item]:
         if request.state in IN_WORK and not request.is_unknown:
             opens = views.button(request, views.label(request), Show.path)
             text = views.on_card(reading(context.tx, request, context.at))
-            yield Item(request.due_at, text, (opens,), urgent=request.is_late(context.at), about=request.short)
+            yield Item(
+                request.due_at, text, (opens,), urgent=request.is_late(context.at), about=request.short
+            )
 
 
 # What waits
@@ -92,7 +99,10 @@ def work(context: ReportContext[Session]) -> Iterable[Item]:
 def needs(call: Call[Session]) -> Iterable[Need]:
     """In all the person's groups: what their group has to do, and what other groups did lately."""
     tx, person_id = call.tx, call.person.id or 0
-    every = (*requests.for_person(tx, person_id, True, ALWAYS), *requests.for_person(tx, person_id, False, call.at - NEAR))
+    every = (
+        *requests.for_person(tx, person_id, True, ALWAYS),
+        *requests.for_person(tx, person_id, False, call.at - NEAR),
+    )
     return islice(filter(None, (_need(call, request) for request in every)), MOST_NEEDS)
 
 
@@ -100,9 +110,17 @@ def _need(call: Call[Session], request: OwnRequest) -> Need | None:
     tx, at, state, group_id = call.tx, call.at, request.state, request.group_id
     is_recent, asks = request.changed_at > at - NEAR, request.asker_id == group_id
     # Who has no chat sees no card.
-    is_offered = state == Status.OFFERED and request.changed_at > at - WEEK and people.is_by_mail(tx, call.person.id or 0)
+    is_offered = (
+        state == Status.OFFERED
+        and request.changed_at > at - WEEK
+        and people.is_by_mail(tx, call.person.id or 0)
+    )
     owes = request.is_open and state in IN_WORK and request.holder_id == group_id
-    owes = owes and state != Status.CONSIDERED and (state in (Status.WAITING, Status.DISPUTED) or request.due_at <= at + NEAR)
+    owes = (
+        owes
+        and state != Status.CONSIDERED
+        and (state in (Status.WAITING, Status.DISPUTED) or request.due_at <= at + NEAR)
+    )
     judges, waits = asks and state == Status.ANSWERED, asks and request.is_late(at)
     if request.left_at or not (is_offered or (request.is_theirs and (owes or judges or waits or is_recent))):
         return None

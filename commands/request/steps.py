@@ -141,7 +141,9 @@ def snapshot(tx: Session, request: Request) -> dict[str, Any]:
     return {"key": request.key, "values": request.model_dump(include={*requests.CHANGING}), "sides": sides}
 
 
-def undo_button(call: Call[Session], command: type[Command], request: Request, before: Mapping[str, Any]) -> tuple[Button, ...]:
+def undo_button(
+    call: Call[Session], command: type[Command], request: Request, before: Mapping[str, Any]
+) -> tuple[Button, ...]:
     """For the step that was just taken."""
     return undo_step(call, command, step=requests.steps(call.tx, request.id)[-1].id, **before)
 

@@ -1,4 +1,4 @@
-"""What requests look like. Every group reads the same sentences: only the ids differ, and names that it may not know."""
+"""What requests look like. Every group reads the same sentences, with its own ids and the names that it may know."""
 
 from __future__ import annotations
 
@@ -80,7 +80,9 @@ def _state(reading: Reading) -> State:
     request = reading.request
     asker, due = reading.name(request.asker_id), Day(request.due_at, request.zone)
     if request.left_at:
-        return State(Text("It is not with this group any more."), Text("From: {group}.", group=asker), Tone.OVER)
+        return State(
+            Text("It is not with this group any more."), Text("From: {group}.", group=asker), Tone.OVER
+        )
     stage, tone = _STAGES[Status(request.state)]
     parts: list[Words] = [Text("From: {group}.", group=asker)]
     if request.holder_id:
@@ -185,7 +187,9 @@ def all_buttons(request: Request) -> tuple[Button, ...]:
 def shown(reading: Reading, buttons: Sequence[Button], *, is_page: bool) -> tuple[Block, ...]:
     steps = reading.steps if is_page else reading.steps[-FIRST:]
     zone = reading.request.zone
-    story = (Text("{day}: {text}", day=Day(each.step.at, zone), text=step_line(reading, each)) for each in steps)
+    story = (
+        Text("{day}: {text}", day=Day(each.step.at, zone), text=step_line(reading, each)) for each in steps
+    )
     return (
         Heading(verbatim(reading.text)),
         _state(reading),
@@ -219,7 +223,11 @@ def to_answer(reading: Reading) -> Words:
     """In the inbox of the group that has it. It repeats the last step, unless that says the same."""
     request, last = reading.request, reading.steps[-1]
     due = Due(request.due_at, request.zone)
-    when = Text("The answer was due {due}.", due=due) if request.is_late(reading.at) else Text("Answer by {due}.", due=due)
+    when = (
+        Text("The answer was due {due}.", due=due)
+        if request.is_late(reading.at)
+        else Text("Answer by {due}.", due=due)
+    )
     is_news = last.step.group_id != request.group_id and last.step.kind != Kind.ASKED
     return lines(asks(reading), *((step_line(reading, last),) if is_news else ()), when)
 
@@ -267,18 +275,28 @@ def _summary(requests: Sequence[Request], at: datetime) -> Paragraph:
 
 
 def listed(
-    readings: Sequence[Reading], every: Sequence[Request], at: datetime, buttons: Sequence[Button], *, closed: bool, is_page: bool
+    readings: Sequence[Reading],
+    every: Sequence[Request],
+    at: datetime,
+    buttons: Sequence[Button],
+    *,
+    closed: bool,
+    is_page: bool,
 ) -> Iterable[Block]:
     """`every`: all open ones, also those on other pages."""
     yield Heading(Text("Requests that are over") if closed else Text("Requests"))
     if not readings:
-        yield Paragraph(Text("There are no such requests.") if closed or every else Text("No request is open."))
+        yield Paragraph(
+            Text("There are no such requests.") if closed or every else Text("No request is open.")
+        )
     elif not closed:
         yield _summary(every, at)
     yield from map(entry, readings)
     if readings and not is_page:
         options = ((label(each.request), each.request.key) for each in readings)
-        yield blocks.select(Text("Open a request"), "request show", readings[0].request.group_id, "request", options)
+        yield blocks.select(
+            Text("Open a request"), "request show", readings[0].request.group_id, "request", options
+        )
     yield Buttons(tuple(buttons))
 
 

@@ -20,7 +20,7 @@ from bot.text import Text, Words
 from commands.poll.asking import calls
 from commands.poll.asking.budgets import must_have_poll_left
 from commands.poll.asking.charter_limits import bounds_of, lacks, terms_of
-from commands.poll.asking.opening import must_be_new, open_for
+from commands.poll.asking.opening import must_be_new, open_for, rules_of_calls
 from commands.poll.asking.validate import draft
 from commands.poll.commands import Call as CallForConsensus
 from commands.poll.commands import Open
@@ -47,6 +47,7 @@ __all__ = [
     "ConsequenceDue",
     "Needed",
     "call_agreed",
+    "call_for",
     "can_be_secret",
     "canonical",
     "explain",
@@ -112,6 +113,17 @@ def open_binding_poll(
         "rules": json.dumps(rules.to_json()),
     }
     return open_for(call, replace(ready, poll=ready.poll.model_copy(update=values)))
+
+
+def call_for(call: Call[Session], proposal: str, lasts: timedelta, *, purpose: str, subject: str) -> Reply:
+    """Posts a call for consensus with a consequence, which comes as for `open_binding_poll`. It binds only if the
+    group's calls do. Returns what the person who asked reads. Raises Refusal."""
+    must_have_poll_left(call)
+    closes = call.at + max(lasts, bounds_of(call.tx, call.group.id, "", []).terms.minimum or lasts)
+    ready = draft(call, Open(question=proposal, method=rules_of_calls(call).method, closes=closes))
+    rules = json.dumps(replace(read_rules(ready.poll.rules), declared=False).to_json())
+    poll = ready.poll.model_copy(update={"purpose": purpose, "subject": subject, "rules": rules})
+    return Reply(card.posted(details_of(call.tx, open_for(call, replace(ready, poll=poll)), call.group)))
 
 
 @frozen

@@ -14,6 +14,7 @@ down_revision = "0029"
 def upgrade() -> None:
     check_ins()
     consequences_of_polls()
+    groups_ask_each_other()
 
 
 def check_ins() -> None:
@@ -22,6 +23,75 @@ def check_ins() -> None:
         table.add_column(sa.Column("offers", sa.String(), server_default="", nullable=False))
     with op.batch_alter_table("change_notice") as table:
         table.alter_column("offers", server_default=None)
+
+
+def groups_ask_each_other() -> None:
+    op.create_table(
+        "family_link",
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("larger_id", sa.Integer(), nullable=False),
+        sa.Column("state", sa.String(), nullable=False),
+        sa.Column("until", UtcDateTime(), nullable=True),
+        sa.Column("reason", sa.String(), nullable=False),
+        sa.Column("changed_by", sa.Integer(), nullable=False),
+        sa.Column("changed_at", UtcDateTime(), nullable=False),
+        sa.ForeignKeyConstraint(["group_id"], ["group.id"]),
+        sa.ForeignKeyConstraint(["larger_id"], ["group.id"]),
+        sa.PrimaryKeyConstraint("group_id", "larger_id"),
+    )
+    op.create_index("ix_family_link_larger_id", "family_link", ["larger_id"])
+    op.create_table(
+        "group_request",
+        sa.Column("id", sa.Integer(), nullable=False),
+        sa.Column("key", sa.String(), nullable=False),
+        sa.Column("asker_id", sa.Integer(), nullable=False),
+        sa.Column("text", sa.String(), nullable=False),
+        sa.Column("asked_at", UtcDateTime(), nullable=False),
+        sa.Column("is_offer", sa.Boolean(), nullable=False),
+        sa.Column("state", sa.String(), nullable=False),
+        sa.Column("holder_id", sa.Integer(), nullable=False),
+        sa.Column("taken_by", sa.Integer(), nullable=False),
+        sa.Column("due_at", UtcDateTime(), nullable=False),
+        sa.ForeignKeyConstraint(["asker_id"], ["group.id"]),
+        sa.PrimaryKeyConstraint("id"),
+        sa.UniqueConstraint("key"),
+        sqlite_autoincrement=True,
+    )
+    op.create_table(
+        "request_side",
+        sa.Column("request_id", sa.Integer(), nullable=False),
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("number", sa.Integer(), nullable=False),
+        sa.Column("given_by", sa.Integer(), nullable=False),
+        sa.Column("since", UtcDateTime(), nullable=False),
+        sa.Column("is_advice", sa.Boolean(), nullable=False),
+        sa.Column("is_unknown", sa.Boolean(), nullable=False),
+        sa.Column("left_at", sa.Integer(), nullable=False),
+        sa.Column("is_open", sa.Boolean(), nullable=False),
+        sa.Column("changed_at", UtcDateTime(), nullable=False),
+        sa.ForeignKeyConstraint(["group_id"], ["group.id"]),
+        sa.ForeignKeyConstraint(["request_id"], ["group_request.id"]),
+        sa.PrimaryKeyConstraint("request_id", "group_id"),
+        sa.UniqueConstraint("group_id", "number"),
+    )
+    op.create_index("ix_request_side_given", "request_side", ["given_by", "group_id", "since"])
+    op.create_index("ix_request_side_open", "request_side", ["group_id", "is_open", "changed_at"])
+    op.create_table(
+        "request_step",
+        sa.Column("id", sa.Integer(), nullable=False),
+        sa.Column("request_id", sa.Integer(), nullable=False),
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("kind", sa.String(), nullable=False),
+        sa.Column("to_id", sa.Integer(), nullable=False),
+        sa.Column("text", sa.String(), nullable=False),
+        sa.Column("poll_key", sa.String(), nullable=False),
+        sa.Column("due_at", UtcDateTime(), nullable=False),
+        sa.Column("at", UtcDateTime(), nullable=False),
+        sa.ForeignKeyConstraint(["request_id"], ["group_request.id"]),
+        sa.PrimaryKeyConstraint("id"),
+        sqlite_autoincrement=True,
+    )
+    op.create_index("ix_request_step_request_id", "request_step", ["request_id"])
 
 
 def consequences_of_polls() -> None:

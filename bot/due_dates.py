@@ -1,0 +1,27 @@
+"""A day by which something is due ends where its group is, not where the person is who named it."""
+
+from __future__ import annotations
+
+from datetime import datetime
+
+from bot.feature import Call
+from bot.moments.zones import local, rules_of
+from bot.ports import T
+from bot.refusals import in_the_past
+
+
+def is_whole_day(due: datetime, zone: str) -> bool:
+    day = due.astimezone(rules_of(zone))
+    return (day.hour, day.minute) == (23, 59)
+
+
+def due_in(call: Call[T], field: str, typed: datetime, zone: str) -> datetime:
+    """When it is due for a group in `zone`. Raises Refusal for what has passed, but **Undo** may bring that back."""
+    if call.is_undo:
+        return typed
+    if typed <= call.at:
+        raise in_the_past(field, typed)
+    if not is_whole_day(typed, call.reader.zone):
+        return typed
+    due = local(typed.astimezone(rules_of(call.reader.zone)).replace(tzinfo=None), zone)
+    return due if due > call.at else typed
