@@ -12,11 +12,13 @@ from bot.text.seat_words import capital
 from bot.text.translated import composed
 
 
-def activity(polls: int, actions: int) -> Words:
+def activity(polls: int, actions: int, requests: int) -> Words:
     """Open: 2 polls and 5 actions."""
     of_polls = Plural("{n} poll", "{n} polls", n=polls)
     of_actions = Plural("{n} action", "{n} actions", n=actions)
-    each = [words for words, number in ((of_polls, polls), (of_actions, actions)) if number]
+    of_requests = Plural("{n} request", "{n} requests", n=requests)
+    counted = (of_polls, polls), (of_actions, actions), (of_requests, requests)
+    each = [words for words, number in counted if number]
     if not each:
         return Text("Nothing is open.")
     return Text("Open: {what}.", what=listing(*each))

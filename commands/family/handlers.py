@@ -171,10 +171,8 @@ def _save(call: Call[Session], new: LinkBase, entry: str) -> Link:
         facts["until"] = chain.stamp(link.until)
     if entry == "family.extended":
         facts["reason"] = link.reason
-    for group_id in (own, link.other(own)):
-        record.append(
-            tx, group_id, entry, call.at, by=call.seat.number if group_id == own else None, facts=facts
-        )
+    record.append(tx, own, entry, call.at, by=call.seat.number, facts=facts)
+    record.append(tx, link.other(own), entry, call.at, by=None, facts={**facts, record.BY_OTHER_GROUP: "yes"})
     _tell(call, link.other(own))
     page.refresh(tx, link.group_id)
     outbox.cancel_timers(tx, Follow.path, link.key)

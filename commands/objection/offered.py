@@ -8,7 +8,7 @@ from bot.blocks import Button, button
 from bot.feature import Call, passes
 from bot.people import Role
 from bot.text import Text
-from commands.objection import guards, views
+from commands.objection import guards, views, wordings
 from commands.objection.commands import LIVE, State
 from storage.polls.objections import Objection
 from storage.session import Session
@@ -22,6 +22,8 @@ def what_can_be_done(call: Call[Session], objection: Objection) -> Iterable[Butt
     is_done = objection.was_asked_for and objection.answer_seq != 0
     if rank >= Role.MEMBER.rank and not is_done and passes(guards.may_answer, call, objection):
         yield views.button(objection, Text("Answer"), "objection answer")
+    if rank >= Role.FACILITATOR.rank:
+        yield from wordings.buttons(call, objection)
     if objection.state == State.ANSWERED and passes(guards.may_keep, call, objection):
         yield from views.says(objection)
     if rank >= Role.MEMBER.rank and passes(guards.may_support, call, objection):
@@ -35,5 +37,8 @@ def what_can_be_done(call: Call[Session], objection: Objection) -> Iterable[Butt
     if objection.unconfirmed and passes(guards.may_confirm, call, objection):
         seen = {"objection": objection.key, "seen": str(objection.text_seq)}
         yield button(Text("I wrote this"), "objection confirm", objection.group_id, **seen)
+    is_party = call.seat_or_none is not None and call.seat.number in (objection.raised_by, objection.asked_by)
+    if objection.kept and rank >= Role.MEMBER.rank and (is_party or rank >= Role.FACILITATOR.rank):
+        yield views.mediator(objection)
     if passes(guards.may_withdraw, call, objection):
         yield views.button(objection, Text("Withdraw"), "objection withdraw")

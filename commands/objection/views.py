@@ -39,6 +39,10 @@ def _of_its_poll(objection: Objection, label: Words, path: str, **values: str) -
     return blocks.button(label, path, objection.group_id, poll=objection.poll_key, **values)
 
 
+def mediator(objection: Objection) -> Button:
+    return button(objection, Text("Ask a mediator"), "action mediate")
+
+
 def says(objection: Objection) -> tuple[Button, ...]:
     """What the person who raised it says to an answer."""
     yes = button(objection, Text("Yes, resolved"), "objection accept")
@@ -70,7 +74,7 @@ def shown(
     other parts."""
     texts = [_voiced(objection, objection.poll_part if of_whole else "")]
     if objection.resolve:
-        texts.append(Text("Would resolve it: {cure}", cure=said(objection.resolve)))
+        texts.append(_cure(said(objection.resolve), objection.poll_part))
     if supporters:
         texts.append(Text("Supported by {names}.", names=listing(*supporters)))
     if objection.answer_seq:
@@ -87,6 +91,10 @@ def shown(
         case _:
             pass
     return Paragraph(lines(*texts)), *((Buttons(tuple(buttons)),) if buttons else ())
+
+
+def _cure(cure: Words, part: str) -> Words:
+    return Text("It should say: {cure}", cure=cure) if part else Text("Would resolve it: {cure}", cure=cure)
 
 
 def _voiced(objection: Objection, part: str) -> Words:
@@ -131,7 +139,7 @@ def posted(
     elif is_no:
         text = lines(text, Text("It counts as no, unless you vote."))
     if resolve:
-        text = lines(text, Text("Would resolve it: {cure}", cure=resolve))
+        text = lines(text, _cure(verbatim(resolve), poll.part))
     edit = poll_button(poll, Text("Edit"), "objection raise", kind=kind.value)
     return Paragraph(text), Buttons((edit, withdrawal(poll, key)))
 

@@ -61,8 +61,8 @@ def _step(
     """A step with its confirmation and **Undo**. `before`: the snapshot, if something was written already."""
     before = before or steps.snapshot(call.tx, request)
     now = steps.take(call, request, kind, text=text, leaving=leaving, **changes)
-    mediator = (views.mediator(now),) if kind is Kind.DISPUTED else ()
-    return _confirm(call, word, now, *mediator, *steps.undo_button(call, command, now, before), typed=text)
+    offered = {Kind.DISPUTED: [views.mediator(now)], Kind.TAKEN: [views.answer(now)]}.get(kind, [])
+    return _confirm(call, word, now, *offered, *steps.undo_button(call, command, now, before), typed=text)
 
 
 def restore(call: Call[Session], before: Mapping[str, Any]) -> Reply:

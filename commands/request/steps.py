@@ -75,9 +75,9 @@ def take(
             tx, side, left_at=step_id if leaves else 0, is_open=not leaves and now.state not in ENDED,
             changed_at=call.at, is_unknown=is_unknown,
         )  # fmt: skip
-        _enter(call, side, f"request.{kind}", facts)
+        _enter(call, side, side.group_id if kind is Kind.LAPSED else group_id, f"request.{kind}", facts)
         only_looks = now.state == Status.OFFERED and side.group_id != request.asker_id
-        if not (is_own or leaves or only_looks):
+        if not ((is_own and call.seat_or_none) or leaves or only_looks):
             _tell(call, now, side)
     if kind is Kind.ANSWERED and group_id != request.asker_id:
         for home in groups.homes(tx, request.asker_id):
@@ -85,11 +85,11 @@ def take(
     return _follow_up(call, now)
 
 
-def _enter(call: Call[Session], side: Side, kind: str, facts: Mapping[str, Canonical] | None = None) -> None:
-    """In the record of one group. Only the caller's own group learns who did it."""
+def _enter(call: Call[Session], side: Side, by: int, kind: str, facts: Mapping[str, Canonical]) -> None:
+    """In the record of one group. Only the group `by` learns who did it."""
     if not side.is_closed:
-        is_own = call.seat_or_none is not None and side.group_id == call.group.id
-        record.note(call, kind, side, facts, by=record.CALLER if is_own else None)
+        others: dict[str, Canonical] = {} if side.group_id == by else {record.BY_OTHER_GROUP: "yes"}
+        record.note(call, kind, side, {**facts, **others}, by=None if others else record.CALLER)
         page.refresh(call.tx, side.group_id)
 
 
@@ -156,7 +156,7 @@ def restore(call: Call[Session], before: Mapping[str, Any]) -> Request:
     earlier = {each["group_id"]: SideBase(**_with_moments(each)) for each in before["sides"]}
     for side in requests.sides(tx, request.id):
         if side.left_at in (0, before["step"]):
-            _enter(call, side, UNDONE)
+            _enter(call, side, call.group.id, UNDONE, {})
         if side.group_id in earlier:
             requests.save_side(tx, earlier[side.group_id])
         else:

@@ -138,7 +138,7 @@ def step_line(reading: Reading, told: StepReading) -> Words:
             did = Text("{group} gave it back.", group=group)
         case Kind.WITHDRAWN:
             did = Text("{group} withdrew it.", group=group)
-        case Kind.LAPSED:
+        case _:
             did = Text("Nobody took it in time.")
     return labelled(did, told.said) if told.said else did
 

@@ -91,6 +91,8 @@ def _holders(turn: Turn) -> tuple[Participant, ...]:
 
 
 def takes_part(rota: Rota, member: Member) -> bool:
+    if rota.people:
+        return not member.out and member.number in rotas.numbers(rota.people)
     return not member.out and (not rota.pool or member.stakeholder in rotas.numbers(rota.pool))
 
 
@@ -101,7 +103,7 @@ def read_state(tx: Session, rota: Rota, at: datetime) -> RotationState:
         for turn in turns.ending_after(tx, rota.group_id, at)
         if turn.rota_id != rota.id and (turn.is_ahead or turn.state == State.RUNNING)
     ]
-    members = pools.members(tx, rota.group_id, rota.id, at)
+    members = pools.members(tx, rota, at)
     return RotationState(rota, members, turns.of_rota(tx, rota.id), elsewhere)
 
 

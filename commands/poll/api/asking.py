@@ -19,6 +19,7 @@ from bot.refusals import Refusal
 from bot.text import Text, Words
 from commands.poll.asking import calls
 from commands.poll.asking.budgets import must_have_poll_left
+from commands.poll.asking.changes import keep_open_for_edit, leave_time, may_amend, reword_part
 from commands.poll.asking.charter_limits import bounds_of, lacks, terms_of
 from commands.poll.asking.opening import must_be_new, open_for, rules_of_calls
 from commands.poll.asking.validate import draft
@@ -53,11 +54,15 @@ __all__ = [
     "explain",
     "find_time",
     "found_time",
+    "keep_open_for_edit",
     "lacks",
+    "leave_time",
     "loosened",
+    "may_amend",
     "method_text",
     "needed_in",
     "open_binding_poll",
+    "reword_part",
     "source_of",
     "terms_of",
     "threshold_text",

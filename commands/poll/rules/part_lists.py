@@ -99,7 +99,7 @@ def _numbered(items: Sequence[str]) -> tuple[PartText, ...]:
         found = [_BARE.fullmatch(item) for item in items]
         numbers = [_order(match[1]) for match in found if match]
         if len(numbers) < len(items) or numbers != sorted(numbers):  # `3 chairs, 2 tables`
-            return tuple(_part(str(place), _BULLET.sub("", item)) for place, item in enumerate(items, 1))
+            return tuple(part_from(str(place), _BULLET.sub("", item)) for place, item in enumerate(items, 1))
     texts: list[tuple[str, str]] = []
     for item, match in zip(items, found, strict=True):
         if match:
@@ -107,14 +107,14 @@ def _numbered(items: Sequence[str]) -> tuple[PartText, ...]:
         else:
             number, above = texts.pop()
             texts.append((number, f"{above}\n{item}"))
-    return tuple(_part(*each) for each in texts)
+    return tuple(part_from(*each) for each in texts)
 
 
 def _order(number: str) -> tuple[int, ...]:
     return tuple(map(int, number.split(".")))
 
 
-def _part(number: str, item: str) -> PartText:
+def part_from(number: str, item: str) -> PartText:
     title, _, text = item.strip().partition("\n")
     if len(title) > LONGEST_TITLE:
         title, text = f"{title[: LONGEST_TITLE - 1].rstrip()}…", item.strip()

@@ -10,7 +10,7 @@ from typing import Final
 from bot.moments.rhythm import Rhythm
 from bot.moments.rules import Freq
 from bot.moments.zones import rules_of
-from bot.people import ROLE_WORDS, Role
+from bot.people import GUIDE, ROLE_WORDS, Role
 from bot.refusals import Misread
 from bot.text import Code, Text
 from bot.text.vocabulary import in_english, spellings
@@ -33,9 +33,7 @@ def read_role(typed: str) -> str:
         raise Misread(Text("“{role}” reads like a number. Choose another name.", role=words))
     if re.search(r"(?:^| )<?@", words):
         raise Misread(
-            Text(
-                "Write only the role, without names. Turns go to all members, or to some stakeholder groups."
-            )
+            Text("Write only the role. Name people like this: {example}", example=Code('pool:"@ben, @dan"'))
         )
     return meant(words)
 
@@ -44,12 +42,14 @@ def meant(typed: str) -> str:
     """The role as rotations spell it: `chair` is the facilitator, however it is written."""
     folded = typed.casefold()
     is_ours = any(each == FACILITATOR or each in ROLE_WORDS for each in (folded, *in_english(folded)))
+    if GUIDE in (folded, *in_english(folded)):
+        return GUIDE
     return FACILITATOR if is_ours else typed
 
 
 def called(role: str) -> tuple[str, ...]:
     """All words by which people may mean this role, its own first."""
-    return (role, *(word for word in spellings(FACILITATOR, *ROLE_WORDS) if meant(word) == role))
+    return (role, *(word for word in spellings(FACILITATOR, GUIDE, *ROLE_WORDS) if meant(word) == role))
 
 
 def at_the_hour(rhythm: Rhythm, starts: datetime, now: datetime, reader_zone: str, zone: str) -> Rhythm:

@@ -15,6 +15,7 @@ def upgrade() -> None:
     check_ins()
     consequences_of_polls()
     groups_ask_each_other()
+    rotation_among_people()
 
 
 def check_ins() -> None:
@@ -23,6 +24,10 @@ def check_ins() -> None:
         table.add_column(sa.Column("offers", sa.String(), server_default="", nullable=False))
     with op.batch_alter_table("change_notice") as table:
         table.alter_column("offers", server_default=None)
+
+
+def rotation_among_people() -> None:
+    op.add_column("rota", sa.Column("people", sa.String(), server_default="", nullable=False))
 
 
 def groups_ask_each_other() -> None:
