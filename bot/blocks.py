@@ -68,7 +68,7 @@ _LOOKS: Final[Mapping[Tone, tuple[str, int]]] = {
     Tone.DONE: ("✓", 0x009E73),
     Tone.NOT: ("✗", 0xD55E00),
     Tone.CARE: ("!", 0xE69F00),
-    Tone.OVER: ("–", 0x80848E),
+    Tone.OVER: ("", 0x80848E),
 }
 
 

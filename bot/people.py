@@ -116,16 +116,6 @@ NEW_FOR = timedelta(days=7)
 """How long somebody who let themselves in is a new member."""
 
 
-class ReminderPolicy(StrEnum):
-    """How a group's channel is reminded of a poll that closes soon."""
-
-    MISSING = "missing"
-    """When votes are missing."""
-    NAMES = "names"
-    """The same, with the names of those who have not voted."""
-    NEVER = "never"
-
-
 class SpeakerOrder(StrEnum):
     """Who speaks next in a meeting."""
 

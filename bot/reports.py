@@ -1,4 +1,4 @@
-"""What features tell the weekly post, the digest of the coordinators, and calendars.
+"""What features tell the pinned card, *This week*, the digest of the coordinators, and calendars.
 
 These ask every feature, and know none of them. All pass through these types.
 """
@@ -28,9 +28,11 @@ class Section(StrEnum):
     STANDING = "standing"
     """How things are, one labelled line each: "Actions: 5 open, 1 late."."""
     SERVING = "serving"
-    """For the top of the group's page, one sentence each: "Ben facilitates until Mon 14 Dec."."""
+    """For the top of the pinned card, one sentence each: "Ben facilitates until Mon 14 Dec."."""
     WORK = "work"
-    """Who does what, for the group's page. What is late is `urgent`. The first button opens the thing."""
+    """Who does what, for the pinned card. What is late is `urgent`."""
+    UNREACHED = "unreached"
+    """For the pinned card: people on `ReportContext.platform` whom no private message reaches."""
     COMING = "coming"
     """What begins or ends before `ReportContext.until`. To coordinators also what needs care: it is `urgent`."""
     TOPICS = "topics"
@@ -56,6 +58,8 @@ class ReportContext(Generic[T]):
     coordinates: bool
     person: int | None = None
     """The id of the reader, if it is for one person."""
+    platform: str = ""
+    """Where it is read, if it is for a channel."""
 
 
 @frozen

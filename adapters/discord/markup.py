@@ -62,7 +62,9 @@ class DiscordMarkup:
     def bold(self, written: str) -> str:
         return f"**{written}**" if written else ""
 
-    def link(self, written: str, to: MessageRef) -> str:
+    def link(self, written: str, to: MessageRef | str) -> str:
+        if isinstance(to, str):
+            return f"[{written}](<{to}>)"  # The brackets keep a preview away.
         if to.channel.platform != PLATFORM or to.channel.is_private or "://" in written:
             return written
         return f"[{written}]({address(to)})"
@@ -105,7 +107,7 @@ class NoticeMarkup(DiscordMarkup):
     def bold(self, written: str) -> str:
         return written
 
-    def link(self, written: str, to: MessageRef) -> str:
+    def link(self, written: str, to: MessageRef | str) -> str:
         return written
 
     def moment(self, at: datetime, reader: Reader) -> str:

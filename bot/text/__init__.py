@@ -39,10 +39,10 @@ class Quoted:
 
 @frozen
 class Link:
-    """Leads to a message, where the platform can: the question of a poll to its card."""
+    """Leads to a message, where the platform can: the question of a poll to its card. Or to a URL of our own."""
 
     arg: Arg
-    to: MessageRef
+    to: MessageRef | str
 
 
 @frozen

@@ -91,8 +91,8 @@ class Markup(Protocol):
         """Sets off what is written already."""
         ...
 
-    def link(self, written: str, to: MessageRef) -> str:
-        """What is written already, and leads to a message on this platform."""
+    def link(self, written: str, to: MessageRef | str) -> str:
+        """What is written already, and leads to a message on this platform, or to a URL."""
         ...
 
     def mention(self, account: AccountRef) -> str:
@@ -135,7 +135,7 @@ class PlainMarkup:
     def bold(self, written: str) -> str:
         return written
 
-    def link(self, written: str, to: MessageRef) -> str:
+    def link(self, written: str, to: MessageRef | str) -> str:
         return written
 
     def mention(self, account: AccountRef) -> str:

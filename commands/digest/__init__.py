@@ -1,4 +1,4 @@
-"""The weekly post for the channel, and the digest for its coordinators."""
+"""The pinned card for chats, *This week* for e-mail, and the digest for coordinators."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from storage.session import Session
 
 feature = Feature[Session](
     name="digest",
-    about=Text("the weekly post, and the digest for coordinators"),
+    about=Text("the week of the group, and the digest for coordinators"),
     commands=(
         Handler(commands.Schedule, handlers.schedule),
         Handler(commands.Now, handlers.now),
@@ -26,5 +26,5 @@ feature = Feature[Session](
     ),
     on={GroupBegan: handlers.group_began},
     overview=Overview(below=handlers.digests_of),
-    entries={"digest.scheduled": Text("Rhythm of the weekly post changed")},
+    entries={"digest.scheduled": Text("Rhythm of the digest changed")},
 )

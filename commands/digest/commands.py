@@ -40,6 +40,7 @@ class Schedule(Command):
     title = Text("Change digest")
     submit = Text("Save")
     right = Right.COORDINATOR
+    form = ("every",)
     example = Text('/digest schedule "every monday 9:00"')
 
     every: Annotated[

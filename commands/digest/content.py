@@ -10,10 +10,11 @@ from bot.blocks import Button
 from bot.feature import Registry
 from bot.frozen import frozen
 from bot.people import Group
+from bot.record.published import Fingerprint
 from bot.reports import Item, ReportContext, Section, Share
 from bot.text import Arg, Link, Text, Words
 from bot.text.phrases import sentence
-from storage import outbox
+from storage import outbox, record
 from storage.groups import groups
 from storage.session import Session
 
@@ -116,6 +117,19 @@ def items_of(registry: Registry[Session], context: ReportContext[Session], secti
     return sorted(
         (item for report in reports if report for item in report(context)), key=lambda item: item.at
     )
+
+
+def record_url(registry: Registry[Session], tx: Session, group: Group) -> str:
+    """The group's record on the web, with its newest fingerprint. Empty without a public page."""
+    if registry.web is None or group.public_from is None:
+        return ""
+    return f"{registry.web.url}/{group.address}/record#{fingerprint(tx, group)}"
+
+
+def fingerprint(tx: Session, group: Group) -> str:
+    """The newest one of the record, with all its signs."""
+    count, head = record.head(tx, group.id)
+    return str(Fingerprint(head, count))
 
 
 def near(homes: list[str], read_in: ChannelRef) -> list[str]:

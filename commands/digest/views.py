@@ -1,4 +1,4 @@
-"""What the weekly post, the digest and the balance look like."""
+"""What *This week*, the digest and the balance look like."""
 
 from __future__ import annotations
 
@@ -11,7 +11,6 @@ from bot.reports import Share
 from bot.text import Bold, Text, Words
 from bot.text.phrases import labelled, lines
 from bot.text.seat_words import stakeholder_words
-from commands.digest.commands import Audience
 from commands.digest.content import Line, Lines, Week
 
 Shares = tuple[tuple[str, ...], tuple[Share, ...]]
@@ -27,7 +26,7 @@ def _all(part: Lines) -> Iterator[Words]:
 
 
 def weekly(week: Week, fingerprint: str) -> tuple[Block, ...]:
-    """For the channel."""
+    """For mailing lists, and for a member who asks."""
     texts: list[Words] = []
     parts = (_DECIDED, week.decided), (_UNDECIDED, week.undecided), (Text("Vote now"), week.open)
     for label, part in parts:
@@ -106,14 +105,10 @@ def _often(rhythm: Rhythm | None, *, usual: bool) -> Words:
     return Text("Weekly, Monday 9:00.") if usual else Text("It comes {rhythm}.", rhythm=rhythm.words())
 
 
-def scheduled(to: Audience, every: Rhythm | None) -> Words:
-    changed, for_channel = Bold(Text("Changed:")), to is Audience.CHANNEL
-    if every is None and for_channel:
-        return Text("{changed} no more weekly posts.", changed=changed)
+def scheduled(every: Rhythm | None) -> Words:
+    changed = Bold(Text("Changed:"))
     if every is None:
         return Text("{changed} no more digests.", changed=changed)
-    if for_channel:
-        return Text("{changed} the weekly post comes {rhythm}.", changed=changed, rhythm=every.words())
     return Text("{changed} the digest comes {rhythm}.", changed=changed, rhythm=every.words())
 
 

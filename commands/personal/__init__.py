@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from bot.feature import ButtonPressed, Call, Feature, Handler, Lookup, Message, Overview
 from bot.place_events import MemberGone, ProfileSeen
+from bot.reports import Section
 from bot.text import Text
 from commands.personal import commands, daily, handlers, settings
 from storage import news, notices
@@ -28,18 +29,22 @@ feature = Feature[Session](
         Handler(commands.TellPlanned, daily.tell_planned),
         Handler(commands.TellSeveral, daily.tell_several),
         Handler(commands.Refused, daily.refused),
-        Handler(commands.CallInChannel, daily.call_in_channel),
+        Handler(commands.CheckNamed, daily.check_named),
     ),
     records=(
         Lookup(commands.MAILBOX, daily.find_mailbox, _nothing, lambda box: str(box.person_id)),
         Lookup(commands.NOTICE, lambda call, typed, is_key: Notice.parse(typed), _nothing, str),
         Lookup(commands.CHANNELS, daily.find_channels, _nothing, lambda group: str(group.id)),
     ),
-    messages=(Message(news.DAILY, daily.daily), Message(daily.CALLED, daily.named)),
+    messages=(Message(news.DAILY, daily.daily),),
     on={
         ButtonPressed: daily.button_pressed,
         MemberGone: daily.member_gone,
         ProfileSeen: settings.profile_seen,
     },
-    overview=Overview(waits=(handlers.unreached, handlers.changes), sought=(news.REFUSES, notices.WAITING)),
+    overview=Overview(
+        waits=(handlers.unreached, handlers.changes),
+        sought=(news.REFUSES, notices.WAITING),
+        lines={Section.UNREACHED: daily.named},
+    ),
 )

@@ -178,7 +178,7 @@ class TellSeveral(Command):
     notice: Annotated[Notice, Record(NOTICE, about=Text("who, and of what"))]
 
 
-class CallInChannel(Command):
+class CheckNamed(Command):
     path = "me called"
     about = Text("The channel names whom no private message reaches")
     right = Right.CLOCK

@@ -64,7 +64,8 @@ def due_now(reminders: Sequence[Reminder], at: datetime) -> tuple[Block, ...]:
         blocks.append(State(Text("Reminder:"), Text("{text}", text=reminder.text)))
         if reminder.told_at is not None and at - reminder.told_at > LATE:
             blocks.append(Small(Text("It was due {due}.", due=At(reminder.told_at))))
-        blocks.append(_buttons(reminder))
+        if not reminder.for_group:  # A line for everybody is nobody's task.
+            blocks.append(_buttons(reminder))
     if len(reminders) > MOST:
         blocks.append(Paragraph(Text("And {n} more.", n=len(reminders) - MOST)))
     return tuple(blocks)

@@ -50,8 +50,6 @@ feature = Feature[Session](
         Lookup("rota or turn", lookup.find_either, lookup.suggest_rotas, began=lookup.public_until),
     ),
     messages=(
-        Message("rota began", timers.began),
-        Message("rota changed", timers.changed_hands),
         Message("rota draw", draw.posted),
         Message(badges.BADGE, badges.given),
     ),

@@ -77,16 +77,9 @@ def override(call: Call[Session], command: Override) -> Reply:
         turns.change(tx, turn.id, at, state=State.SKIPPED, deputy=0)
     news.note_participants(tx, turn.group_id, {*was, now} - {call.seat.number}, at, due=turn.starts_at)
     if turn.state == State.RUNNING:
-        announce_change(call, turn)
+        update_roles(call, turn.group_id)
     update_turns(call, turn.rota_id)
     return Reply.of(views.overridden(turn, member.name if member else ""))
-
-
-def announce_change(call: Call[Session], turn: Turn) -> None:
-    """The channel hears who has the running turn now. If that is nobody, nothing is posted."""
-    update_roles(call, turn.group_id)
-    for home in groups.homes(call.tx, turn.group_id):
-        outbox.post(call.tx, "rota changed", turn.key, home, call.at)
 
 
 def _replaced_holders(call: Call[Session], turn: Turn, instead: Named | None) -> list[Holder]:

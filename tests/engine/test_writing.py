@@ -293,8 +293,8 @@ class Tags:
     def bold(self, written: str) -> str:
         return f"<b>{written}</b>"
 
-    def link(self, written: str, to: MessageRef) -> str:
-        return f"<a {to.message}>{written}</a>"
+    def link(self, written: str, to: MessageRef | str) -> str:
+        return f"<a {to if isinstance(to, str) else to.message}>{written}</a>"
 
     def mention(self, account: AccountRef) -> str:
         return f"<@{account.user}>"

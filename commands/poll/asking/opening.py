@@ -11,7 +11,7 @@ from typing import Any
 from bot.boundary import Field, Form, Input, Reply
 from bot.charters import read_charter
 from bot.commands import Lines
-from bot.daily import MAILED, Rhythm, in_a_week
+from bot.daily import DAY, MAILED, in_a_week
 from bot.feature import Call, ChannelAdded
 from bot.parse.spec import spec_of
 from bot.record import chain
@@ -25,7 +25,7 @@ from commands.poll.asking.budgets import must_have_poll_left
 from commands.poll.asking.listed_answers import listed_answers
 from commands.poll.asking.repeating import begin, next_times
 from commands.poll.asking.validate import Draft, draft
-from commands.poll.commands import CameLate, Expire, Open, Remind, Start, Tell
+from commands.poll.commands import CameLate, Expire, Open, Start, Tell
 from commands.poll.comments import everybody
 from commands.poll.details import MOST_OPEN, details_of, roll_as_json, roll_of, rules_of
 from commands.poll.managing import add_entry
@@ -33,7 +33,7 @@ from commands.poll.rules.methods import Method
 from commands.poll.rules.part_lists import PartText
 from commands.poll.rules.terms import KeptPlaces, RollSize, Rules, roll_total
 from commands.poll.rules.turnout import awaits_invited
-from commands.poll.values import CARD, REMIND_BEFORE, REMINDER, TELL_BEFORE, State, Visibility
+from commands.poll.values import CARD, REMINDER, TELL_BEFORE, State, Visibility
 from commands.poll.views import card
 from commands.poll.views import everybody as everybody_views
 from commands.poll.views.words import button
@@ -273,29 +273,20 @@ def plan_next(call: Call[Session], poll: Poll) -> None:
 
 
 def add_closing_timers(call: Call[Session], poll: Poll, closes_at: datetime) -> None:
-    """Timers for the close, and for the reminders before it."""
+    """Timers for the close, and for the private reminders before it."""
     tx, at = call.tx, call.at
     outbox.add_timer(tx, Expire.path, poll.key, closes_at)
-    if closes_at - REMIND_BEFORE > at and not poll.asks_everybody:  # Nobody's vote is missing.
-        days = Rhythm((call.group_or_none or people.group_of(tx, poll.group_id)).zone)
-        morning = days.last(closes_at - REMIND_BEFORE)  # Not at midnight, and not on a Sunday.
-        outbox.add_timer(tx, Remind.path, poll.key, morning if morning > at else closes_at - REMIND_BEFORE)
+    if closes_at - DAY > at and not poll.asks_everybody:  # There nobody's vote is missing.
         outbox.add_timer(tx, Tell.path, poll.key, max(at, closes_at - TELL_BEFORE))
 
 
 def cancel_closing_timers(tx: Session, poll: Poll) -> None:
     """Also updates the reminder in the channel: it is deleted, or says the new date."""
     outbox.cancel_timers(tx, Expire.path, poll.key)
-    outbox.cancel_timers(tx, Remind.path, poll.key)
     outbox.cancel_timers(tx, Tell.path, poll.key)
     outbox.cancel_timers(tx, CameLate.path, poll.key)
     if poll.reminded_at is not None:
-        outbox.refresh_cards(tx, REMINDER, reminder_of(poll))
-
-
-def reminder_of(poll: Poll) -> str:
-    """The subject of its last reminder, which may tell of other polls of the group, too."""
-    return f"{poll.group_id}/{poll.reminded_at:%Y%m%d%H%M%S}"
+        outbox.refresh_cards(tx, REMINDER, poll.key)
 
 
 def facts_of(tx: Session, poll: Poll) -> dict[str, Canonical]:

@@ -1,4 +1,4 @@
-"""The post that tells a channel what became of a question."""
+"""The lines that tell a channel what became of a question, or remind it of one."""
 
 from __future__ import annotations
 
@@ -7,8 +7,10 @@ from typing import NamedTuple
 
 from bot.addresses import MessageRef
 from bot.blocks import Block, Buttons, Paragraph, State
-from bot.text import Link, Plural, Text, Words, verbatim
+from bot.text import Link, Plural, Text, When, Words, verbatim
+from commands.poll.rules.terms import read_rules
 from commands.poll.values import Outcome
+from commands.poll.views.card import SILENCE
 from commands.poll.views.words import button
 from storage.polls.polls import Poll
 
@@ -52,8 +54,17 @@ def notification(announced: Sequence[Announced]) -> Words:
 
 def _line(announced: Announced) -> State:
     poll, outcome, card = announced
-    question = Text("{question}", question=Link(_title(poll), card)) if card else _title(poll)
-    return State(Text("{word}:", word=outcome.word), question, outcome.tone)
+    return State(Text("{word}:", word=outcome.word), _linked(poll, card), outcome.tone)
+
+
+def reminder(poll: Poll, card: MessageRef | None) -> tuple[Block, ...]:
+    """People vote on the card, so it has no buttons."""
+    closes = State(Text("Closes {closes}:", closes=When(poll.closes_at)), _linked(poll, card))
+    return (closes, Paragraph(SILENCE)) if read_rules(poll.rules).assents else (closes,)
+
+
+def _linked(poll: Poll, card: MessageRef | None) -> Words:
+    return Text("{question}", question=Link(_title(poll), card)) if card else _title(poll)
 
 
 def _title(poll: Poll) -> Words:

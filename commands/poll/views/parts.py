@@ -91,7 +91,9 @@ def voted_on_all(whole: Poll, choice: str, given: int, of: int) -> tuple[Block, 
     else:
         given_answer = Bold(answer(choice))
         said = Text("You voted {choice} on {n} parts. {others}", choice=given_answer, n=given, others=others)
-    return Paragraph(words.sentences(said, until)), Buttons(buttons(whole)[1:])
+    return Paragraph(words.sentences(said, until, *words.names_follow(whole, whole.voted))), Buttons(
+        buttons(whole)[1:]
+    )
 
 
 def voted_by_part(
@@ -112,6 +114,7 @@ def voted_by_part(
     ]
     if apart:
         told.append(Text("You do not grade {parts}.", parts=listing(*apart)))
+    told += words.names_follow(whole, whole.voted)
     if not waiting or read_rules(whole.rules).assents:
         told.append(Text("You can change it until {closes}.", closes=At(whole.closes_at)))
         return (Paragraph(lines(*told)),)

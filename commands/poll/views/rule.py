@@ -57,21 +57,6 @@ def abstaining(rules: Rules) -> tuple[Words, ...]:
             return (Text("Abstaining or not voting counts as no."),)
 
 
-def each_group(threshold: Threshold) -> Words:
-    """What each stakeholder group has to reach, on the card."""
-    if threshold.of is Base.ROLL:  # Also where nobody votes.
-        return Text("Needed in each stakeholder group: {share}.", share=threshold_words(threshold))
-    share = _SHARES.get(threshold) or threshold_words(threshold)
-    return Text("Needed in each voting stakeholder group: {share}.", share=share)
-
-
-_SHARES = {
-    Threshold.parse("2/3"): Text("two thirds"),
-    Threshold.parse("3/4"): Text("three quarters"),
-    Threshold.parse("1"): Text("everybody"),
-}
-
-
 def participation(rules: Rules, roll: Sequence[RollSize], deciding: int = 0) -> list[Words]:
     """Who must vote, in the numbers that this roll makes of the rules. `deciding`: how many votes decide as things
     stand. That is more where some do not help, such as those of new members."""
