@@ -2,9 +2,56 @@
 
 from __future__ import annotations
 
+import sqlalchemy as sa
+from alembic import op
+
+from storage.db.base import UtcDateTime
+
 revision = "0030"
 down_revision = "0029"
 
 
 def upgrade() -> None:
-    pass
+    check_ins()
+    consequences_of_polls()
+    calm_channel()
+
+
+def check_ins() -> None:
+    op.add_column("poll", sa.Column("is_check_in", sa.Boolean(), server_default=sa.false(), nullable=False))
+    with op.batch_alter_table("change_notice") as table:
+        table.add_column(sa.Column("offers", sa.String(), server_default="", nullable=False))
+    with op.batch_alter_table("change_notice") as table:
+        table.alter_column("offers", server_default=None)
+
+
+def consequences_of_polls() -> None:
+    """A poll knows its consequence, and why that failed."""
+    for column in ("purpose", "subject", "failure"):
+        op.add_column("poll", sa.Column(column, sa.String(), server_default="", nullable=False))
+    op.add_column("poll", sa.Column("needs_half", sa.Boolean(), server_default=sa.false(), nullable=False))
+    op.add_column("poll", sa.Column("failed_at", UtcDateTime(), nullable=True))
+    op.execute(
+        "UPDATE poll SET needs_half = true, purpose = old.purpose, subject = old.subject"
+        " FROM poll_charter AS old WHERE old.poll_id = poll.id AND old.purpose != ''"
+    )
+    op.create_index("ix_poll_subject", "poll", ["subject"])
+    op.create_index("ix_poll_group_failed", "poll", ["group_id", "failed_at"])
+    op.drop_index("ix_poll_charter_subject", "poll_charter")
+    op.drop_column("poll_charter", "purpose")
+    op.drop_column("poll_charter", "subject")
+
+
+def calm_channel() -> None:
+    """The pinned card takes the place of several posts, and no timer reminds a channel of a poll."""
+    op.drop_column("group", "reminders")
+    op.execute("DELETE FROM timer WHERE kind = 'poll remind'")
+    op.execute("DELETE FROM outbox WHERE kind IN ('rota began', 'rota changed', 'daily names')")
+    op.execute(
+        "DELETE FROM called WHERE day != (SELECT min(day) FROM called AS same WHERE"
+        " same.group_id = called.group_id AND same.person_id = called.person_id)"
+    )
+    with op.batch_alter_table("called") as table:
+        table.drop_constraint("pk_called", type_="primary")
+        table.drop_column("day")
+        table.create_primary_key("pk_called", ["group_id", "person_id"])
