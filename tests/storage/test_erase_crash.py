@@ -32,9 +32,7 @@ async def test_killed_while_somebody_is_erased(database_url: str) -> None:
     assert lives[-1] != before
 
     heard = await world.restarts()
-    assert any("Asked by participant 2." in post for post in heard.posts), (
-        "the cards are redrawn all the same"
-    )
+    assert any("From participant 2." in post for post in heard.posts), "the cards are redrawn all the same"
     assert "Wash cups." in (await ana.says("/me")).text
     assert await traces(world, "zoe") == set()
     assert {table for table, _ in await traces(world, *SAID)} == {"roll"}

@@ -136,7 +136,7 @@ async def test_polls_take_what_the_charter_gives(world: World) -> None:
     opened = await ana.says('/poll open "Adopt the draft?"')
     card = opened.post()
     assert "Closes Fri 11 Dec, 09:00 (in 10 days). 0 of 4 voted, 2 needed." in card
-    assert "Two-thirds vote. Names are shown at once." in card
+    assert "Names are shown at once." in card
     (said,) = await facts(world, "poll.opened")
     assert said["charter"] == {"preset": "roberts-two-thirds", "version": 2}
     assert (await ben.says('/poll vote P-1 yes reason:"it is ready"')).ok

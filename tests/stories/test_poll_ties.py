@@ -32,7 +32,7 @@ async def tied(world: World, asked: str = ELECTION) -> dict[str, Actor]:
     for name, choice in zip(people, ("1 > 2", "2 > 1", "1", "2") if ranked else "1212", strict=True):
         heard = await people[name].says(f"/poll vote P-1 {choice}")
         assert heard.ok, heard.text
-    assert (await world.passes(days=7)).post().startswith("– Tie: ")
+    assert (await world.passes(days=7)).post().startswith("Tie: ")
     return people
 
 

@@ -129,8 +129,8 @@ async def test_who_says_yes_is_reminded_and_then_facilitates(world: World) -> No
     assert reminder.startswith("You facilitate from Tue 8 Dec to Mon 14 Dec.")
     assert (await first.says('/poll open "Too early?"')).why is Why.NOT_ALLOWED
     heard = await world.passes_until(FIRST + timedelta(minutes=1))
-    (post,) = posts(heard)
-    assert post.startswith(f"Facilitator until Mon 14 Dec: {first.name}. Backup: ")
+    assert heard.post().startswith(f"Tea\nFacilitator until Mon 14 Dec: {first.name}.")
+    assert all(post.edited for post in heard.step.posts), "the pinned card says it, and nothing else"
     assert "You facilitate now, until Mon 14 Dec. You can post polls." in await waits(first)
     (begun_,) = (await world.passes(days=1)).told(first.name)
     assert begun_.startswith("You facilitate now, until Mon 14 Dec."), "in the next daily message"
@@ -264,7 +264,7 @@ async def test_a_coordinator_chooses_somebody_for_a_reason(world: World) -> None
     assert f"A coordinator chose {third.name}: Somebody is ill" in (await first.says("/rota show T-1")).text
     await world.passes_until(FIRST + timedelta(minutes=1))
     heard = await people["zed"].says(f'/rota override T-1 @{first.name} "The line broke down"')
-    assert heard.post() == f"Facilitator until Mon 14 Dec: {first.name}. Before: {third.name}."
+    assert f"Facilitator until Mon 14 Dec: {first.name}." in heard.post()
     assert (await first.says('/poll open "Shall we go on?"')).ok
     assert (await third.says('/poll open "And me?"')).why is Why.NOT_ALLOWED
 

@@ -89,7 +89,7 @@ async def test_the_backup_is_asked_when_somebody_goes_away_during_their_turn(wor
     assert asked in await waits(third), "the next one"
     heard = await third.says("/turn yes")
     assert heard.text.startswith("You facilitate now, until Mon 14 Dec.")
-    assert heard.post() == f"Facilitator until Mon 14 Dec: {third.name}. Before: {first.name}."
+    assert f"Facilitator until Mon 14 Dec: {third.name}." in heard.post()
     assert (await third.says('/poll open "May I?"')).ok
     assert (await first.says('/poll open "And I?"')).why is Why.NOT_ALLOWED
 

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from typing import Final
-
 from tests.stories.assembly import CIVIL, GOVERNMENT, PRIVATE, seated
 from tests.surfaces.book import as_in_book
 from tests.world import Actor, World
@@ -13,12 +11,6 @@ REPORT, ROOM, SUMMARY = (
     "Book the room in Nairobi",
     "Translate the summary",
 )
-IN_MENU: Final = {
-    "Book the room in Nairobi; Send the report to the regulator; Translate the summary": (
-        f"A-1 {ROOM}; A-2 {REPORT}; A-3 {SUMMARY}"
-    )
-}
-"""The menu names them by their short ids, too (§8.1)."""
 
 
 async def three(world: World) -> list[Actor]:
@@ -32,8 +24,8 @@ async def three(world: World) -> list[Actor]:
     return actors
 
 
-async def test_the_page_of_the_group(world: World) -> None:
-    """Silent and pinned, always up to date, and below the weekly post."""
+async def test_the_pinned_card(world: World) -> None:
+    """Silent and pinned, always up to date."""
     people = await three(world)
     ana = people[0]
     await ana.says('/poll "Adopt it?" closes:"in 1 hour"')
@@ -48,7 +40,6 @@ async def test_the_page_of_the_group(world: World) -> None:
     as_in_book(
         "page",
         shown,
-        change=IN_MENU,
         group="Tea", question="Send it?", closes="Tue 8 Dec, 12:00", proposal="Adopt it?", ends="Fri 4 Dec",
         text=REPORT, who="Chloé", soon="Fri 4 Dec", text2=ROOM, who2="Ben", late="Wed 2 Dec",
         text3=SUMMARY, who3="Ana", due="Tue 8 Dec",
@@ -63,5 +54,6 @@ async def test_one_action(world: World) -> None:
 
 async def test_the_window(world: World) -> None:
     ana, *_ = await three(world)
+    await ana.says("/inbox")
     await ana.presses("Add action")
     as_in_book("new-action", world.answer)

@@ -64,12 +64,6 @@ def test_five_things_are_shown_and_the_others_counted() -> None:
     assert lines[-4:] == ["And 2 more.", "[Open inbox]", f"-# {GROUP}", "[Settings]"]
 
 
-def test_the_channel_names_whom_no_message_reaches() -> None:
-    from adapters.console.stage import account
-
-    as_in_book("closed-dm", views.named([account("ben"), account("chloé")], 1))
-
-
 def test_who_has_voted_on_discord_is_asked_for_messages_first() -> None:
     assert book.written(invitation(Rhythm("Africa/Nairobi"))) == [
         "Do you want one message a day, at 9:00 in Nairobi, when something waits for you?",

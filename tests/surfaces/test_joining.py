@@ -87,6 +87,7 @@ async def test_who_never_belonged_here_can_be_removed_with_their_votes(world: Wo
 async def test_somebody_waits_to_be_let_in(world: World) -> None:
     ana = await chartered(world)
     (ben,) = world.people("Ben")
+    await ben.presses("Join")
     assert (await ben.presses("Government")).ok
     assert read(world) == ["ana is asked to let you in."]
     (waits,) = [need for need in (await ana.says("/inbox")).text.splitlines() if "wants to join" in need]

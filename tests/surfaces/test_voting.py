@@ -57,7 +57,7 @@ async def test_several_answers(world: World) -> None:
     await ben.fills(window, choice="#1 | #3")
     assert written(world.answer) == [
         "Your answers: **Monday and Thursday**",
-        f"You can change it until {UNTIL}.",
+        f"You can change it until {UNTIL}. Names are shown after it closes.",
         "[Change] [Add reason]",
     ]
     await ben.presses("Change")
@@ -190,10 +190,5 @@ async def test_the_channel_is_reminded(world: World) -> None:
     ana, ben, *_ = await twelve(world)
     await ana.says(f'/poll "{DRAFT}"')
     await ben.presses("Yes", on="P-1")
-    await world.passes(days=6)
-    (reminder,) = [
-        message.view
-        for message in world.stage.recorder.messages.values()
-        if message.text.startswith("Closes ")
-    ]
-    as_in_book("channel-reminder", reminder, question=DRAFT, soon="Tue 8 Dec, 09:00", n=1, m=12)
+    await ana.says("/poll P-1 remind")
+    as_in_book("channel-reminder", world.card(f": {DRAFT}"), question=DRAFT, soon="Tue 8 Dec, 09:00")

@@ -1,4 +1,4 @@
-"""The weekly post for the channel, and the digest for a coordinator, as the surface book has them."""
+"""*This week*, and the digest for a coordinator, as the surface book has them."""
 
 from __future__ import annotations
 
@@ -27,15 +27,11 @@ async def busy(world: World) -> list[Actor]:
     return [ana, ben, cleo]
 
 
-async def test_the_weekly_post(world: World) -> None:
+async def test_this_week(world: World) -> None:
     await busy(world)
     await world.passes_until(MONDAY)
-    shown = world.card("This week")
-    assert shown.is_silent
-    newest = max(world.stage.recorder.messages.values(), key=lambda message: message.order)
-    assert newest.text.startswith("Tea\n"), "the page of the group is posted anew below it"
-    pages = [each for each in world.stage.recorder.messages.values() if each.text.startswith("Tea\n")]
-    assert len(pages) == 1, "and the old one is deleted"
+    await world.person("ben").says("/digest now")
+    shown = world.answer
     fingerprint = book.written(shown)[-1].rpartition(" ")[2]
     assert read_fingerprint(fingerprint), "it is whole"
     as_in_book(

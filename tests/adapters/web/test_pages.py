@@ -131,8 +131,7 @@ async def test_what_did_not_pass_stands_beside_what_was_adopted(world: World, pa
     for name in ("ana", "ben"):
         await world.person(name).says("/vote P-5 agree")
     await world.person("chi").says('/object P-5 "It rains."')
-    posts = (await world.passes(days=12)).posts
-    assert any("Meet in May? Did not pass." in post for post in posts if post.startswith("This week"))
+    assert "✗ Did not pass: Meet in May?" in (await world.passes(days=12)).posts
     for address in (
         "/harmattan",
         "/harmattan/decisions",

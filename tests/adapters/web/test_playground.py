@@ -77,7 +77,7 @@ async def test_the_tour_by_keyboard_alone(playground: str, browser: Browser, tmp
         ticked, answer = page.locator(".tour .ok"), page.locator("#answer")
 
         first = page.locator("article:visible").first
-        await expect(first).to_contain_text("Needed in each voting stakeholder group: a majority.")
+        await expect(first).to_contain_text("No votes yet from")
         await expect(first).to_be_in_viewport(ratio=1)
         await tab_to(page, "Yes", most=10)
         await page.keyboard.press("Enter")
