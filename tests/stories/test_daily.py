@@ -171,7 +171,7 @@ async def test_a_thing_shrinks_to_one_line_after_a_press(world: World) -> None:
     assert written(world.card("Send it?", "dm:ben"))[0] == "You voted **yes**: Send it?"
 
 
-async def test_who_wants_none_is_named_in_the_channel_once_a_day(world: World) -> None:
+async def test_who_wants_none_is_named_on_the_pinned_card(world: World) -> None:
     ana, ben = await seated(world, ana=GOVERNMENT, ben=CIVIL)
     await ben.says("/settings messages:channel")
     await ana.says('/action add "Book the room" who:@ben due:tomorrow')
@@ -179,8 +179,7 @@ async def test_who_wants_none_is_named_in_the_channel_once_a_day(world: World) -
     heard = await world.passes(minutes=2)
     assert heard.told("ben") == []
     assert "something waits for you." in heard.post()
-    await noted(world, "ben", urgent=True)
-    assert (await world.passes(hours=2)).posts == []
+    assert all(post.edited for post in heard.step.posts)
 
 
 async def test_the_names_go_from_the_channel_once_nothing_waits_for_them(world: World) -> None:
@@ -189,9 +188,11 @@ async def test_the_names_go_from_the_channel_once_nothing_waits_for_them(world: 
     await ana.says('/action add "Book the room" who:@ben due:tomorrow')
     await world.passes(minutes=2)
     await world.passes(days=1)
-    assert written(world.card("something waits for you"))[0] == "@Ben, something waits for you."
+    assert written(world.card("something waits for you"))[-2:] == [
+        "@Ben, something waits for you.",
+        "[My inbox] [Join]",
+    ]
     await ben.says("/action A-1 done")
-    await world.passes(days=1)
     with pytest.raises(AssertionError, match="nothing in #main"):
         world.card("something waits for you")
 
