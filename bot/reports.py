@@ -74,7 +74,8 @@ class Item:
     label: Words | None = None
     """What it is about, where it is `Section.STANDING`."""
     about: str = ""
-    """The short id of the thing, where it may be a topic of a meeting. There it stands once."""
+    """The short id of the thing, where it may be a topic of a meeting. There it stands once. Several ids, parted
+    by blanks, are one topic."""
 
 
 class Result(StrEnum):

@@ -15,6 +15,7 @@ from bot.people import Group
 from bot.refusals import Refusal, malformed
 from bot.reports import ReportContext, Section
 from bot.text import Text, Words
+from bot.text.phrases import said
 from commands.meeting import views
 from commands.meeting.commands import AddTopic
 from commands.meeting.rules import AHEAD, next_time
@@ -37,6 +38,11 @@ class Point:
     topic: Topic | None = None
     title: str = ""
     about: str = ""
+
+    @property
+    def name(self) -> Words:
+        """Without who added it, or how it stands."""
+        return views.name_of(self.topic) if self.topic else said(self.title)
 
 
 def points(
@@ -79,8 +85,10 @@ def _context(
 
 
 def is_known(call: Call[Session], about: str, added_at: datetime | None) -> bool:
-    """Whether the caller may read a topic. It is `about` a thing, or somebody added it, maybe to an earlier meeting."""
-    return gate.shows_id(call, about) if about else added_at is None or added_at >= call.begins
+    """Whether the caller may read a topic. It is `about` things, or somebody added it, maybe to an earlier meeting."""
+    if about:
+        return all(gate.shows_id(call, short) for short in about.split())
+    return added_at is None or added_at >= call.begins
 
 
 def as_known(call: Call[Session], topic: Topic) -> Topic:

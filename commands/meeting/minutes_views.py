@@ -97,25 +97,23 @@ class Minutes:
             else self._came()
         )
 
-    def _was_there(self) -> Button:
-        return views.come(self.meeting, Text("I was there"), Answer.HERE)
-
     def card(self) -> tuple[Block, ...]:
         heading = Heading(views.title(self.meeting, self.group))
         small = Small(Text("{day}.", day=Day(self.meeting.starts_at)), self.meeting.short)
         if self.is_empty:
             state = State(None, _bold(Text("Did not take place.")), Tone.OVER)
-            return heading, state, Buttons((views.plan_again(self.meeting), self._was_there())), small
+            return (
+                heading,
+                state,
+                Buttons((views.plan_again(self.meeting), *views.say_here(self.meeting))),
+                small,
+            )
         return (
             heading,
             State(Text("Ended."), self._in_short(), Tone.DONE),
             Buttons((read(self.meeting),)),
             small,
         )
-
-    def reply(self) -> tuple[Block, ...]:
-        """Tells the channel."""
-        return State(Text("Minutes:"), self._in_short()), Buttons((read(self.meeting), self._was_there()))
 
     # The text
 
@@ -132,7 +130,7 @@ class Minutes:
         """Anybody can add a topic, or ask a question that becomes one. So it says where it is from."""
         name = Bold(Text("{n}. {topic}", n=self.topics.index(topic) + 1, topic=views.name_of(topic)))
         if topic.about:
-            return marked(name, Text("{id}", id=Code(topic.about)))
+            return marked(name, Text("{id}", id=listing(*map(Code, topic.about.split()))))
         if topic.raised_by and all(each.participant != topic.raised_by for each in self.facilitated):
             return marked(name, Text("from {name}", name=who(topic.name)))
         return Text("{title}", title=name)

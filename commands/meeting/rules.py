@@ -10,6 +10,8 @@ from storage.meetings import Meeting
 
 AHEAD: Final = timedelta(days=7)
 """So long before it begins, the channel has its agenda."""
+SOON: Final = timedelta(minutes=10)
+"""So long before it begins, its card comes down with the link."""
 GRACE: Final = timedelta(minutes=30)
 """So long after its planned end it is over, if nobody ended it."""
 OBJECTING: Final = timedelta(days=14)

@@ -165,7 +165,7 @@ async def test_a_busy_week_stays_within_its_budgets(world: World) -> None:
         here = [message for _, message in posted if message.channel == home]
         remain = [message for message in here if message.ref in world.stage.recorder.messages]
         meeting = [message.text for message in remain if re.match("M-1|Minutes:", message.text)]
-        assert len(meeting) == 2, "its agenda, which became its card, and the minutes"
+        assert len(meeting) == 1, "its agenda, which became its card"
         assert len(remain) - len(meeting) <= POSTS, home
         edits = [message.text for _, message in said if message.edited and message.channel == home]
         assert len(edits) <= EDITS + OF_AGENDA, (home, len(edits))

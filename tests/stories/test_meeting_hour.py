@@ -46,7 +46,7 @@ async def test_an_hour_takes_eight_presses_and_one_sentence(world: World) -> Non
     assert "2. Book the room" in (await press("2. Book the room")).post()
     await press("3. The summer school")
     ended = await press("End meeting")
-    assert "Minutes: 4 of 4 came. 1 proposal." in ended.post()
+    assert "Ended. 4 of 4 came. 1 proposal." in ended.post()
     assert len(pressed) == 8, pressed
     minutes = (await dan.says("/minutes")).text
     assert (
@@ -123,7 +123,7 @@ async def test_two_who_press_at_once_make_one_step(world: World) -> None:
     await ana.presses("Add action")
     assert isinstance(world.answer, Form)
     assert "2. The garden" in (await ana.fills(world.answer, text="Buy beds")).text
-    assert "Minutes:" in (await ana.says("/meeting M-1 end")).post()
+    assert "Ended." in (await ana.says("/meeting M-1 end")).post()
     undone = await ana.presses("Undo")
     assert "2. The garden" in undone.text
     assert "2. The garden" in undone.post()
@@ -145,9 +145,10 @@ async def test_people_are_there_who_say_so_or_are_named(world: World) -> None:
     assert "Zoe is in the minutes." in (await ben.says('/meeting come here "Zoe"')).text
     assert "Zoe is not on the list" in (await ben.presses("Undo")).text
     ended = await ana.says("/meeting take end")
-    assert "Minutes: 2 of 4 came." in ended.post()
+    assert "Ended. 2 of 4 came." in ended.post()
     assert "Government: ana and ben.\nGuests: Mary ⟦named by ben⟧." in (await dan.says("/minutes")).text
-    assert "3 of 4 came." in (await dan.presses("I was there", on="M-1")).post()
+    await dan.presses("Read minutes", on="M-1")
+    assert "3 of 4 came." in (await dan.presses("I was there")).post()
     # The next time she is the same Mary.
     await ana.says('/meet "friday 14:00"')
     await world.passes_until(THURSDAY + timedelta(days=1))

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from datetime import UTC, datetime
+from datetime import UTC, datetime, timedelta
 
 from bot.boundary import Reader
 from bot.calendar import write_calendar
@@ -23,11 +23,13 @@ async def test_a_meeting_prepares_and_minutes_itself(world: World) -> None:
     await cleo.says('/object P-1 "It forgets the islands"')
     await dan.says('/meeting topic "The summer school" minutes:70')
     assert "1 can come. 70 minutes planned for 60." in (await dan.presses("I can come", on="M-1")).post()
-    agenda = (await world.passes(days=2)).post()
+    card = (await world.passes(days=2)).post()
+    assert "1. Adopt the budget?\n2. Book the room\n3. The summer school\n" in card
+    agenda = (await ben.says("/meet")).text
     assert "1. Adopt the budget? 1 objection waits for an answer.\n2. Book the room. Late, ben" in agenda
     assert "3. The summer school. From dan, 70 minutes" in agenda
-    assert "https://call.example.org/tea" not in agenda, "it is for members"
-    assert "Where: https://call.example.org/tea" in (await ben.says("/meet")).text
+    assert "https://call.example.org/tea" not in card, "not before people need it"
+    assert "Where: https://call.example.org/tea" in agenda
 
     began = await world.passes_until(THURSDAY)
     assert "1. Adopt the budget?" in began.post()
@@ -43,7 +45,8 @@ async def test_a_meeting_prepares_and_minutes_itself(world: World) -> None:
     await ana.says('/action add "Write to the schools" who:@dan due:friday')
     await dan.says("/vote P-1 agree")  # Who only votes is not in the minutes.
     ended = await ana.says("/meeting take M-1 end")
-    assert "Minutes: 2 of 4 came. 1 action." in ended.post(), "ben did something, and did not say so"
+    assert "Ended. 2 of 4 came. 1 action." in ended.post(), "ben did something, and did not say so"
+    await ben.presses("Read minutes")
     await ben.presses("I was there")
     minutes = (await dan.says("/meeting show M-1")).text
     assert "ana facilitated. 3 of 4 came.\nGovernment: ana and ben.\nPrivate sector: cleo." in minutes
@@ -57,7 +60,7 @@ async def test_a_meeting_prepares_and_minutes_itself(world: World) -> None:
     )
     assert "Anything else" not in minutes, "nobody came to it"
 
-    assert "4 of 4 came" in (await dan.presses("I was there", on="M-1")).post()
+    assert "4 of 4 came" in (await dan.presses("I was there")).post()
     await dan.says('/meeting note M-1 topic:3 "I asked for beds"')
     copied = (await dan.says("/meeting show M-1 text")).text
     assert "due Fri 4 Dec\nCorrection 2 by dan, Thu 3 Dec: I asked for beds" in copied
@@ -77,7 +80,7 @@ async def test_a_series_needs_no_press_at_all(world: World) -> None:
     await ana.says('/poll open "Meet in June?" closes:"10 dec 12:00"')
     heard = await world.passes(hours=1)
     assert "No member said that they were there." in heard.posts[-2]
-    assert "Tea meets\nThu 10 Dec, 14:00" in heard.posts[-1], "the next one has its agenda"
+    assert "Tea meets\nBegins Thu 10 Dec, 14:00" in heard.posts[-1], "the next one has its agenda"
     minutes = (await ben.says("/meeting show M-1")).text
     assert (
         "Nobody noted which topics were reached.\n1. The budget ⟦from ben⟧\n2. Anything else\nana asked"
@@ -98,6 +101,48 @@ async def test_a_series_needs_no_press_at_all(world: World) -> None:
     assert "No meeting is planned." in (await ben.says("/meeting list")).text
 
 
+async def test_all_late_actions_are_one_topic(world: World) -> None:
+    ana, ben, *_ = await four(world)
+    await ana.says("/meet thursday 14:00")
+    await ana.says('/action add "Book the room" who:@ben due:tomorrow')
+    await ana.says('/action add "Order tea" who:@cleo due:tomorrow')
+    await world.passes(days=2)
+    assert (
+        "1. Late actions. Book the room (ben) and Order tea (cleo).\n2. Any" in (await ben.says("/meet")).text
+    )
+    await world.passes_until(THURSDAY)
+    await ana.says("/meet")
+    assert "Order tea" in (await ana.presses("Show actions")).text
+    await ana.says("/meeting take 2")
+    await ben.says("/action done A-1")
+    await ana.says("/meeting take end")
+    assert "1. Late actions ⟦A-1 and A-2⟧\nben has done" in (await ana.says("/meeting show M-1")).text
+
+
+async def test_a_meeting_is_one_message_that_comes_down_once(world: World) -> None:
+    ana, *_ = await four(world)
+    await ana.says("/meet thursday 14:00")
+    await ana.says('/poll open "Send it?" closes:friday')
+
+    def cards() -> list[int]:
+        messages = world.stage.recorder.messages.values()
+        return [
+            each.order for each in messages if each.text.startswith("M-1") and not each.channel.is_private
+        ]
+
+    (first,) = cards()
+    await world.passes_until(THURSDAY - timedelta(minutes=9))
+    (second,) = cards()
+    assert second > first
+    assert (
+        "https://call.example.org" in (await ana.says("/meeting edit link:https://call.example.org")).post()
+    )
+    await world.passes(minutes=10)
+    await ana.says('/meeting note "We met"')
+    await world.passes(hours=2)
+    assert cards() == [second]
+
+
 async def test_what_is_wrong_is_said(world: World) -> None:
     ana, ben, *_ = await four(world)
     for line, told in (
@@ -115,9 +160,9 @@ async def test_what_is_wrong_is_said(world: World) -> None:
     for number in range(25):
         await world.sends(ben.request(f'/meeting topic M-1 "Topic {number}"'))
     assert "The agenda is full" in (await ben.says('/meeting topic M-1 "One more"')).text
-    assert "And 19 more." in (await ben.presses("I can come", on="M-1")).post()
+    assert "And 21 more." in (await ben.presses("I can come", on="M-1")).post()
     await ana.says("/meeting edit M-1 friday 15:00")
-    assert not any("meets now" in post for post in (await world.passes_until(THURSDAY)).posts), "it moved"
+    assert not any("Now:" in post for post in (await world.passes_until(THURSDAY)).posts), "it moved"
     moved = await world.reads(lambda tx: [*calendar.dates(tx, 1, START)])
     written = write_calendar(moved, "Tea", Reader()).decode()
     assert "DTSTART:20261204T150000Z" in written

@@ -45,7 +45,8 @@ async def test_the_call_of_a_working_group_at_w3c(world: World) -> None:
     await uma.says("/meeting take M-1 6")
     await uma.says('/meeting note "Please look at what I changed."')
     ended = await uma.says("/meeting take M-1 end")
-    assert "Minutes: 3 of 4 came. 2 actions." in ended.post()
+    assert "Ended. 3 of 4 came. 2 actions." in ended.post()
+    await noor.presses("Read minutes")
     await noor.presses("I was there")
 
     minutes = (await lena.says("/meeting show M-1 text")).text

@@ -31,15 +31,17 @@ async def test_a_meeting_from_its_plan_to_its_minutes(world: World) -> None:
     await ben.says("/meeting come M-1 can")
     await world.passes(days=10)
     as_in_book("meeting-card", world.card("Tea meets"), closes="Thu 17 Dec, 14:00", **KNOWN)
+    assert world.card("I can come").is_silent
     await world.passes_until(datetime(2026, 12, 17, 13, 50, tzinfo=UTC))
-    as_in_book("meeting-soon", world.card("Tea meets"), closes="Thu 17 Dec, 14:00", **KNOWN)
+    soon = world.card("https://call.example.org/tea")
+    assert not soon.is_silent
     await world.passes(minutes=10)
     await ben.says("/meeting come M-1 here")
     await ben.says('/objection answer O-1 "We add them" changes')
     await ben.says('/action add "Write to the schools" who:@Ana due:"18 dec"')
     await ana.says("/meeting come M-1 here")
     await ben.says("/meeting take M-1 end")
-    as_in_book("minutes-reply", world.card("Minutes:"))
+    as_in_book("meeting-ended", world.card("Ended."), day="Thu 17 Dec", **KNOWN)
     await ana.says("/meeting show M-1")
     hour = "Thursday 17 December 2026, 14:00 UTC"
     as_in_book(
@@ -50,10 +52,10 @@ async def test_a_meeting_from_its_plan_to_its_minutes(world: World) -> None:
 
 async def test_the_hour_itself(world: World) -> None:
     ana, ben, cleo = await seated(world, Ana=GOVERNMENT, Ben=CIVIL, Cleo=GOVERNMENT)
-    await ana.says('/meet "in 1 hour"')
+    await ana.says('/meet "in 1 hour" https://call.example.org/tea')
     for topic in ("The minutes", KNOWN["text2"], KNOWN["text3"]):
         await ben.says(f'/meeting topic "{topic}"')
-    assert "Tea meets now." in (await world.passes(hours=1)).post()
+    assert "Now: 1. The minutes" in (await world.passes(hours=1)).post()
     await ana.says("/meeting take 2")
     for who in (ana, cleo, ben):
         await who.presses("I want to speak", on="M-1")

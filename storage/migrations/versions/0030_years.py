@@ -13,7 +13,12 @@ down_revision = "0029"
 
 def upgrade() -> None:
     check_ins()
+    one_card_for_a_meeting()
     consequences_of_polls()
+
+
+def one_card_for_a_meeting() -> None:
+    op.execute("DELETE FROM outbox WHERE kind IN ('meeting soon', 'meeting minutes', 'meeting changed')")
 
 
 def check_ins() -> None:

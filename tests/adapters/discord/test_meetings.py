@@ -17,7 +17,7 @@ async def test_a_meeting_is_led_by_one_private_message(town: Town, ana: Somebody
     await ben.uses("meeting topic", text="The garden")
     town.clock.move_to(town.clock.now() + timedelta(hours=1))
     await town.settles()
-    card = await town.shows("Monthly call meets now")
+    card = await town.shows("Now:")
     assert "You speak next." in (await ben.presses("I want to speak", card)).text
     led = await ana.presses("Details", card)
     assert "**Ben is next.**" in led.text
