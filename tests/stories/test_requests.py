@@ -240,16 +240,8 @@ async def test_nothing_private_gets_onto_a_public_page(world: World) -> None:
             ("action list", {}), ("record verify", {}), *(("request show", {"request": f"Q-{n}"}) for n in (1, 2, 3)),
         )
     ]  # fmt: skip
-    file = await world.sends(
-        Request(
-            "",
-            Nobody.PUBLIC,
-            ChannelRef(PLATFORM, "", "council"),
-            Door.PAGE,
-            "record verify",
-            {"file": "yes"},
-        )
-    )
+    reads = Request("", Nobody.PUBLIC, ChannelRef(PLATFORM, "", "council"), Door.PAGE)
+    file = await world.sends(replace(reads, path="record verify", given={"file": "yes"}))
     assert isinstance(file, Reply)
     assert file.file is not None
     everything = "\n".join((*pages, file.file.text))
