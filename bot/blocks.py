@@ -276,9 +276,9 @@ def in_chat(blocks: Iterable[Block]) -> list[InChat]:
 
 
 def tone_of(blocks: Iterable[Block]) -> Tone | None:
-    """How the thing stands that a message shows: its last tone says it."""
-    tones = [block.tone for block in blocks if isinstance(block, State | Small) and block.tone]
-    return tones[-1] if tones else None
+    """How the thing stands that a message shows. None also for several things that stand differently."""
+    tones = {block.tone for block in blocks if isinstance(block, State | Small) and block.tone}
+    return tones.pop() if len(tones) == 1 else None
 
 
 def told_apart(labels: Sequence[Words], write: Callable[[Words], str]) -> list[str]:

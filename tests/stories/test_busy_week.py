@@ -1,184 +1,226 @@
-"""A busy week of twelve people on Slack, Discord and the console: five polls, twelve actions, a meeting, a rotation
-and a digest. It stays within the budgets of posts and private messages."""
+"""A busy week of twenty people on Slack and Discord: five polls, twelve actions, a rotation and a reminder. Once more
+with a meeting and a text in ten parts. The channel stays calm, and so do people's phones."""
 
 from __future__ import annotations
 
 import re
-from collections import Counter, defaultdict
-from collections.abc import Mapping
+from collections import Counter
+from collections.abc import AsyncIterator, Mapping
 from dataclasses import replace
-from datetime import date, datetime, timedelta
+from datetime import UTC, datetime, timedelta
 from itertools import count
+
+import pytest
 
 from adapters.console.callers import named
 from adapters.console.gateway import Message
-from adapters.console.stage import Step, account
-from bot.addresses import AccountRef, ChannelRef
+from adapters.console.stage import Step
+from bot.addresses import AccountRef, ChannelRef, MessageRef
 from bot.app.wiring import build
 from bot.blocks import Paragraph
-from bot.frozen import frozen
+from bot.boundary import View
 from bot.ports import Clock, Gateway
 from bot.text.plain import plain
-from tests.world import START, App, World
+from tests import phone
+from tests.browser import Browser
+from tests.world import App, World
 
-CONSOLE = ChannelRef("console", "local", "main")
-SLACK = ChannelRef("slack", "T1", "C1")
-DISCORD = ChannelRef("discord", "300", "400")
-PEOPLE = {
-    CONSOLE: ("ana", "ben", "cleo", "dan"),
-    SLACK: ("eve", "fay", "gil", "hana"),
-    DISCORD: ("ivo", "jun", "kofi", "lea"),
-}
+SLACK, DISCORD = ChannelRef("slack", "T1", "C1"), ChannelRef("discord", "300", "400")
+PEOPLE = "ana ben chloe dan esra fay gus hal ines jun kofi lea mia noor omar pia raj sara tom uma".split()
+"""Every second one is on Discord."""
 STAKEHOLDERS = ("government", "private sector", "civil society", "technical community")
+MONDAY = datetime(2026, 12, 7, 8, 30, tzinfo=UTC)
 
-# Who says what on which day; the week begins on Tuesday 1 December at 9:00.
 POLLS = (
-    (0, "ana", "Send the report?", "thursday 12:00"),
-    (1, "eve", "Meet every week?", "friday 12:00"),
-    (1, "ana", "Adopt the budget?", "friday 15:00"),
-    (2, "jun", "Invite the press?", "monday 12:00"),
-    (3, "ana", "Change the name?", "monday 18:00"),
+    ("Send the draft report on rural access to the board?", "closes:'friday 8:30'", "yes"),
+    (
+        "Which topic shall the next workshop have?",
+        "options:'Spectrum | Community networks | Public Wi-Fi | Prices' binding:no closes:'saturday 8:30'",
+        "Spectrum",
+    ),
+    ("Adopt the new code of conduct?", "method:consent closes:'sunday 8:30'", "agree"),
+    (
+        "Rank the venues of the annual meeting",
+        "options:'Nairobi | Lima | Tallinn' method:ranked binding:no closes:'monday 12:00'",
+        "'Nairobi > Lima'",
+    ),
+    (
+        "When do we talk about the budget?",
+        "options:'17 december 14:00 | 18 december 9:00' method:availability closes:'tuesday 12:00'",
+        "1",
+    ),
 )
+"""One a day: the question, how it is asked, and what people answer."""
 ACTIONS = (
-    (0, "ana", "Book the room", "ben", "thursday"),
-    (0, "ana", "Write the report", "eve", "friday"),
-    (0, "eve", "Print the report", "ivo", "monday"),
-    (0, "ana", "Order tea", "jun", "tomorrow"),
-    (1, "ben", "Call the bank", "ana", "thursday"),
-    (1, "ana", "Translate the summary", "fay", "14 december"),
-    (1, "jun", "Find a speaker", "kofi", "friday"),
-    (2, "ana", "Send the invitations", "ben", "monday"),
-    (2, "eve", "Draw a map", "lea", "friday"),
-    (2, "ana", "Update the website", "hana", "11 december"),
-    (3, "ana", "Count the chairs", "gil", "monday"),
-    (3, "ben", "Thank the speaker", "eve", "9 december"),
+    ("Write the minutes of Monday", "ben", "tomorrow"),
+    ("Ask the regulator for the figures", "chloe", "thursday"),
+    ("Prepare slides", "gus", "friday"),
+    ("Translate the summary", "dan", "friday"),
+    ("Review section 2", "hal", "thursday"),
+    ("Book the interpreters", "ines", "friday"),
+    ("Update the member list", "fay", "monday"),
+    ("Find a speaker", "kofi", "friday"),
+    ("Draw the map of coverage", "raj", "16 december"),
+    ("Send the invitations", "ben", "monday"),
+    ("Update the website", "sara", "18 december"),
+    ("Thank the hosts", "ana", "monday"),
 )
-VOTERS = ("ana", "ben", "eve", "fay", "ivo", "jun", "kofi")
-DONE = ((2, "ben", 1), (2, "jun", 4), (3, "eve", 2), (6, "ivo", 3), (6, "lea", 9))
+"""Three a day. The first two are done in time."""
+TEXT = "Adopt the final report"
 
 
-POSTS = 12
-"""That remain in each channel."""
-EDITS = 32
-"""Of five polls, the group's page and a reminder: silent, and several changes at once are one."""
-OF_AGENDA = 17
-"""The agenda of the meeting changes as often as what waits for the group."""
-
-
-def on_three_platforms(url: str, gateways: Mapping[str, Gateway], clock: Clock) -> App:
-    """The order of the rotation is drawn from the keys. These are counted, and give the same order each time.
-    With others, a channel may have one more post: it names a facilitator who takes no private messages."""
+def on_both_platforms(url: str, gateways: Mapping[str, Gateway], clock: Clock) -> App:
+    """The order of the rotation is drawn from the keys. These are counted, and give the same order each time."""
     (recorder,) = gateways.values()
     keys = count(1)
     return build(
-        url,
-        {home.platform: recorder for home in PEOPLE},
-        clock=clock,
-        key=lambda: f"busy-week-{next(keys):012}",
+        url, {"slack": recorder, "discord": recorder}, clock=clock, key=lambda: f"busy-week-{next(keys):012}"
     )
 
 
-@frozen
-class Member:
-    world: World
-    name: str
-    home: ChannelRef
+class Week:
+    """`posts`: each new message of the week as it was posted, and when. `edits`: how many each channel had."""
 
-    @property
-    def account(self) -> AccountRef:
-        known = account(self.name)
-        return known if self.home == CONSOLE else AccountRef(self.home.platform, "", known.user)
+    def __init__(self, world: World) -> None:
+        self.world = world
+        self.posts: list[tuple[datetime, Message]] = []
+        self.edits = Counter[ChannelRef]()
+        self._posted_at: dict[MessageRef, datetime] = {}
 
-    async def says(self, line: str) -> Step:
-        asked = self.world.person(self.name).request(line)
-        accounts = {member.name: member.account for member in members(self.world)}
-        mentions = {f"@{name}": accounts[name] for name in named(line)}
-        known = replace(asked.known, mentions=mentions)
-        request = replace(asked, who=self.account, where=self.home, known=known)
-        step = await self.world.stage.asks(self.name, request)
-        assert step.ok, (self.name, line, step.text)
+    async def says(self, name: str, line: str, home: ChannelRef | None = None) -> Step:
+        asked = self.world.person(name).request(line)
+        home = home or home_of(name)
+        known = replace(
+            asked.known, mentions={f"@{each}": account(each, home_of(each)) for each in named(line)}
+        )
+        step = await self.world.stage.asks(
+            name, replace(asked, who=account(name, home), where=home, known=known)
+        )
+        assert step.ok, (name, line, step.text)
         return step
 
-
-def members(world: World) -> list[Member]:
-    return [Member(world, name, home) for home, names in PEOPLE.items() for name in names]
-
-
-async def founded(world: World) -> dict[str, Member]:
-    """One group with a channel on each platform. Ana has an account on all of them."""
-    people = {member.name: member for member in members(world)}
-    ana = people["ana"]
-    await ana.says("/group create Tea")
-    for home in (SLACK, DISCORD):
-        code = re.search(r"[0-9A-Z]{4}(-[0-9A-Z]{4}){2}", (await ana.says("/member link")).text)
+    async def found(self) -> None:
+        """The week before. Ana coordinates on both platforms. Ines takes no private messages."""
+        self.world.make = on_both_platforms
+        await self.world.restarts()
+        self.world.stage.recorder.on_change = self._note
+        await self.says("ana", "/group create 'Internet Access WG' rules:balanced")
+        code = re.search(r"[0-9A-Z]{4}(-[0-9A-Z]{4}){2}", (await self.says("ana", "/member link")).text)
         assert code is not None
-        there = replace(ana, home=home)
-        await there.says(f"/member link {code[0]} confirm:yes")
-        await there.says("/group home add group:Tea")
-    for place, member in enumerate(people.values()):
-        await member.says(f'/member join "{STAKEHOLDERS[place % 4]}"')
-    for name in ("jun", "kofi"):
-        await people[name].says("/settings messages:daily")
-    return people
+        await self.says("ana", f"/member link {code[0]} confirm:yes", DISCORD)
+        await self.says("ana", "/group home add group:'Internet Access WG'", DISCORD)
+        for place, name in enumerate(PEOPLE):
+            await self.says(name, f"/member join '{STAKEHOLDERS[place % 4]}'")
+            await self.says(name, f"/settings messages:{'channel' if name == 'ines' else 'daily'}")
+        await self.world.passes_until(MONDAY)
+        self.posts.clear()
+
+    async def play(self, *, meets: bool) -> AsyncIterator[int]:
+        """Gives the number of each day when it is over."""
+        await self.says("ana", "/rota create facilitator 'every wednesday 15:00'")
+        await self.says("ana", "/remind 'Comments to the regulator are due today' 'friday 10:00' to:group")
+        for day in range(7):
+            for question, how, _ in POLLS[day : day + 1]:
+                await self.says("ana", f"/poll open '{question}' {how}")
+            for text, owner, due in ACTIONS[3 * day : 3 * day + 3]:
+                await self.says("ana", f"/action add '{text}' who:@{owner} due:'{due}'")
+            if day in (1, 2):
+                await self.says(ACTIONS[day - 1][1], f"/action done A-{day}")
+            await self.world.passes(hours=3)
+            for question, _, answer in POLLS[day : day + 1]:
+                await self._vote(question, answer)
+            if day == 2:
+                await self.says(
+                    "fay", f"/object '{POLLS[2][0]}' 'It has no appeal against a ruling of the chairs.'"
+                )
+            if meets:
+                await self._meet(day)
+            await self.world.passes_until(MONDAY + timedelta(days=day, hours=15))
+            yield day
+            await self.world.passes_until(MONDAY + timedelta(days=day + 1))
+
+    async def _vote(self, question: str, answer: str) -> None:
+        for name in PEOPLE[:14]:
+            await self.says(name, f"/poll vote '{question}' {answer}")
+
+    async def _meet(self, day: int) -> None:
+        if day == 0:
+            await self.says("ana", "/meet 'thursday 14:00' 'Weekly call' link:https://call.example.org/wg")
+        elif day == 1:
+            parts = " | ".join(f"Recommendation {number}" for number in range(1, 11))
+            await self.says(
+                "ana", f"/poll open '{TEXT}' method:consent parts:'{parts}' closes:'saturday 12:00'"
+            )
+            await self._vote(TEXT, "agree")
+        elif day == 3:
+            await self.world.passes(minutes=155)
+            for name in PEOPLE[:7]:
+                await self.says(name, "/meeting come M-1 here")
+
+    def _note(self, message: Message) -> None:
+        if message.edited:
+            self.edits[message.channel] += 1
+        else:
+            self._posted_at[message.ref] = self.world.now
+            self.posts.append((self.world.now, message))
+
+    def standing(self, home: ChannelRef) -> list[tuple[datetime, View]]:
+        """What the channel shows now, the pinned card too."""
+        messages = sorted(self.world.stage.recorder.messages.values(), key=lambda each: each.order)
+        return [(self._posted_at[each.ref], each.view) for each in messages if each.channel == home]
 
 
-async def play(world: World, people: Mapping[str, Member]) -> None:
-    await people["ana"].says('/rota create facilitator "every monday"')
-    await people["ana"].says("/meet monday 11:30")
-    for day in range(7):
-        for asked, name, question, closes in POLLS:
-            if asked == day:
-                await people[name].says(f'/poll open "{question}" closes:"{closes}"')
-        for added, name, text, owner, due in ACTIONS:
-            if added == day:
-                await people[name].says(f'/action add "{text}" who:@{owner} due:"{due}"')
-        for ended, name, number in DONE:
-            if ended == day:
-                await people[name].says(f"/action done A-{number}")
-        await world.passes(hours=3)
-        if day == 6:
-            await people["eve"].says("/meeting come M-1 here")
-        for number, (asked, *_) in enumerate(POLLS, 1):
-            if asked == day:
-                # Where fewer than half have voted, the channel is reminded until the poll closes.
-                for name in VOTERS[: 3 if number == 3 else None]:
-                    await people[name].says(f"/poll vote P-{number} yes")
-        await world.passes_until(START + timedelta(days=day + 1))
+def home_of(name: str) -> ChannelRef:
+    return (SLACK, DISCORD)[PEOPLE.index(name) % 2]
+
+
+def account(name: str, home: ChannelRef) -> AccountRef:
+    return AccountRef(home.platform, "", name)
 
 
 def things(message: Message) -> list[str]:
-    """What a message tells, without what each day changes: "(in 2 days)"."""
+    """What a private message tells, without what each day changes: "(in 2 days)"."""
     blocks = [block for block in message.view.blocks if isinstance(block, Paragraph)]
     return [re.sub(r" \([^)]*\)", "", plain((block,), message.view.reader)) for block in blocks]
 
 
-async def test_a_busy_week_stays_within_its_budgets(world: World) -> None:
-    world.make = on_three_platforms
-    await world.restarts()
-    people = await founded(world)
-    said: list[tuple[datetime, Message]] = []
-    world.stage.recorder.on_change = lambda message: said.append((world.now, message))
-    await play(world, people)
+@pytest.mark.parametrize(("meets", "posts", "pixels"), [(False, 9, 2200), (True, 12, 2950)])
+async def test_a_busy_week_is_calm(
+    world: World, browser: Browser, meets: bool, posts: int, pixels: int
+) -> None:
+    week, evenings = Week(world), list[str]()
+    await week.found()
+    async for _ in week.play(meets=meets):
+        evenings += (
+            phone.channel(home.platform, week.standing(home), world.now) for home in (SLACK, DISCORD)
+        )
+    async with browser.page(width=phone.WIDTH) as page:
+        await page.set_content(phone.STYLE + "".join(evenings))
+        heights = await page.locator(".channel").evaluate_all("all => all.map(each => each.offsetHeight)")
+    assert max(heights) <= pixels
 
-    posted = [(at, message) for at, message in said if not message.edited]
-    for home in PEOPLE:
-        here = [message for _, message in posted if message.channel == home]
-        remain = [message for message in here if message.ref in world.stage.recorder.messages]
-        meeting = [message.text for message in remain if re.match("M-1|Minutes:", message.text)]
-        assert len(meeting) == 1, "its agenda, which became its card"
-        assert len(remain) - len(meeting) <= POSTS, home
-        edits = [message.text for _, message in said if message.edited and message.channel == home]
-        assert len(edits) <= EDITS + OF_AGENDA, (home, len(edits))
-        assert any("3 of 12 voted." in message.text for message in here if message not in remain)
+    for home in (SLACK, DISCORD):
+        here = [message for _, message in week.posts if message.channel == home]
+        meeting = [each for each in here if each.text.startswith("M-1")]
+        assert len(meeting) == 2 * meets, "its card comes down once"
+        assert len(here) - meets <= posts, [each.text for each in here]
+        assert week.edits[home] <= 49
+        assert_told_once([each for each in here if each not in meeting], TEXT if meets else "")
 
-    days: dict[ChannelRef, Counter[date]] = defaultdict(Counter)
-    told: dict[ChannelRef, Counter[str]] = defaultdict(Counter)
-    for at, message in posted:
-        if message.channel.is_private:
-            days[message.channel][at.date()] += 1
-            told[message.channel].update(things(message))
-    assert days
-    for channel, counted in days.items():
-        assert max(counted.values()) == 1, (channel, counted)
-        assert counted.total() <= 5, (channel, counted)
-        assert max(told[channel].values()) == 1, f"{channel} was told twice: {told[channel]}"
+    private = [(at, message) for at, message in week.posts if message.channel.is_private]
+    assert 0 < max(Counter(each.channel for _, each in private).values()) <= 5
+    assert max(Counter((each.channel, at.date()) for at, each in private).values()) == 1
+    told = Counter((each.channel, thing) for _, each in private for thing in things(each))
+    assert max(told.values()) == 1, told.most_common(1)
+
+
+def assert_told_once(posts: list[Message], text: str) -> None:
+    """A question has its card, and one silent line once it is over. Work and turns stand on the pinned card alone."""
+    closed = [*(question for question, *_ in POLLS[:3]), *filter(None, [text])]
+    for question in {*closed, *(question for question, *_ in POLLS)}:
+        card, *results = (each for each in posts if question in each.text)
+        assert card.text.startswith("P-")
+        assert len(results) == (question in closed), question
+        assert all(each.view.is_silent and "\n" not in each.text for each in results)
+    for fact in ("Facilitator", *(action for action, *_ in ACTIONS)):
+        assert not any(fact in each.text for each in posts), fact
