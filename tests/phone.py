@@ -18,6 +18,7 @@ from adapters.discord import bars
 from adapters.discord import rendering as discord_rendering
 from adapters.slack import pages as slack_pages
 from bot.boundary import View
+from tests.adapters.discord.fits import components_of
 
 Json = dict[str, Any]
 WIDTH: Final = 375
@@ -135,7 +136,7 @@ def _mrkdwn(text: str, now: datetime) -> str:
 
 
 def _on_discord(view: View, now: datetime) -> str:
-    (frame,) = discord_rendering.posted(view, 1).view().to_components()
+    (frame,) = components_of(discord_rendering.posted(view, 1).view())
     colour = frame.get("accent_color")
     line = f"border-left: 4px solid #{colour:06x}" if colour else ""
     return f'<div class="blocks" style="{line}">{"".join(_component(each, now) for each in frame["components"])}</div>'
