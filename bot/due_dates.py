@@ -16,7 +16,7 @@ def is_whole_day(due: datetime, zone: str) -> bool:
 
 
 def due_in(call: Call[T], field: str, typed: datetime, zone: str) -> datetime:
-    """When it is due for a group in `zone`. Raises Refusal for what has passed, but **Undo** may bring that back."""
+    """When it is due for a group in `zone`. **Undo** may bring back what has passed. Else raises Refusal."""
     if call.is_undo:
         return typed
     if typed <= call.at:

@@ -151,8 +151,8 @@ def members(tx: Transaction, group_id: int) -> list[Group]:
 @rows(as_group)
 def _members(group_id: int, larger_id: int) -> Statement:
     below = sa.select(LINK.c.group_id).where(
-        LINK.c.larger_id.in_([group_id, larger_id]), LINK.c.state == _AGREED
+        (LINK.c.larger_id == group_id) | (LINK.c.larger_id == larger_id), LINK.c.state == _AGREED
     )
-    ids = sa.union(below, sa.select(sa.cast(larger_id, sa.Integer)))
+    ids = sa.union(below, sa.select(_LARGER.c.id).where(_LARGER.c.id == larger_id))
     living = GROUP.c.id.in_(ids), GROUP.c.id != group_id, GROUP.c.stage != _CLOSED
     return sa.select(*GROUP_COLUMNS).where(*living).order_by(GROUP.c.folded, GROUP.c.id)

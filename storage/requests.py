@@ -37,11 +37,6 @@ class Status(StrEnum):
     """It was offered, and nobody took it in time."""
 
 
-ENDED: Final = frozenset((Status.DONE, Status.DECLINED, Status.WITHDRAWN, Status.LAPSED))
-IN_WORK: Final = frozenset(Status) - ENDED - {Status.OFFERED, Status.ANSWERED}
-"""An answer is owed."""
-
-
 class RequestBase(Model):
     id: int = Field(default=None, primary_key=True)
     key: KeptText = Field(unique=True)
@@ -56,6 +51,15 @@ class RequestBase(Model):
     """The number of the member there who took the offer, or 0."""
     due_at: datetime = moment()
 
+    @property
+    def is_over(self) -> bool:
+        return self.state in (Status.DONE, Status.DECLINED, Status.WITHDRAWN, Status.LAPSED)
+
+    @property
+    def owes_answer(self) -> bool:
+        """Whether the group that has it does."""
+        return not self.is_over and self.state not in (Status.OFFERED, Status.ANSWERED)
+
 
 class RequestRow(RequestBase, table=True):
     __tablename__ = "group_request"
@@ -65,7 +69,7 @@ class SideBase(Model):
     request_id: int = Field(foreign_key="group_request.id", primary_key=True)
     group_id: int = Field(foreign_key="group.id", primary_key=True)
     number: int
-    given_by: int
+    from_id: int
     """The id of the group from which this one has it. 0 for the group that asks."""
     since: datetime = moment()
     is_advice: bool = False
@@ -84,7 +88,7 @@ class SideRow(SideBase, table=True):
     __table_args__ = (
         sa.UniqueConstraint("group_id", "number"),
         sa.Index("ix_request_side_open", "group_id", "is_open", "changed_at"),
-        sa.Index("ix_request_side_given", "given_by", "group_id", "since"),
+        sa.Index("ix_request_side_given", "from_id", "group_id", "since"),
     )
 
 
@@ -109,7 +113,7 @@ class Request(RequestBase):
 
     group_id: int
     number: int
-    given_by: int
+    from_id: int
     since: datetime
     is_advice: bool
     is_unknown: bool
@@ -127,7 +131,7 @@ class Request(RequestBase):
         return f"Q-{self.number}"
 
     def is_late(self, at: datetime) -> bool:
-        return self.is_open and self.state in IN_WORK and self.due_at <= at
+        return self.is_open and self.owes_answer and self.due_at <= at
 
 
 class OwnRequest(Request):
@@ -209,7 +213,9 @@ def listed(
     may read."""
     may_be_read = _IS_PUBLIC & ~SIDE.c.is_unknown & (SIDE.c.since >= public_since)
     query = _REQUESTS.where(
-        SIDE.c.group_id == group_id, SIDE.c.is_open == is_open, ~sa.cast(public, sa.Boolean) | may_be_read
+        SIDE.c.group_id == group_id,
+        SIDE.c.is_open == is_open,
+        ~sa.type_coerce(public, sa.Boolean) | may_be_read,
     )
     is_answered = REQUEST.c.state == sa.literal(Status.ANSWERED.value)
     due = sa.case((SIDE.c.is_open, REQUEST.c.due_at))
@@ -218,7 +224,7 @@ def listed(
 
 
 @rows(OwnRequest)
-def for_person(person_id: int, is_open: bool, changed_after: datetime) -> Statement:
+def for_person(person_id: int, is_open: bool, changed_after: datetime = ALWAYS) -> Statement:
     """In all their groups, by date."""
     has_taken = (REQUEST.c.holder_id == SEAT.c.group_id) & (REQUEST.c.taken_by == SEAT.c.number)
     query = _REQUESTS.add_columns(sa.type_coerce(FACILITATES | has_taken, sa.Boolean).label("is_theirs"))
@@ -247,14 +253,14 @@ def steps(request_id: int) -> Statement:
 @rows(Request)
 def given(by: int, to: int, most: int) -> Statement:
     """What one group gave to another, the newest first, as that one has it."""
-    query = _REQUESTS.where(SIDE.c.given_by == by, SIDE.c.group_id == to)
+    query = _REQUESTS.where(SIDE.c.from_id == by, SIDE.c.group_id == to)
     return query.order_by(SIDE.c.since.desc(), SIDE.c.number.desc()).limit(most)
 
 
 @one(int)
 def untouched(by: int, to: int) -> Statement:
     """How many of these nobody has taken up yet."""
-    theirs = SIDE.c.given_by == by, SIDE.c.group_id == to, SIDE.c.is_open, REQUEST.c.holder_id == to
+    theirs = SIDE.c.from_id == by, SIDE.c.group_id == to, SIDE.c.is_open, REQUEST.c.holder_id == to
     waits = REQUEST.c.state == sa.literal(Status.WAITING.value)
     return sa.select(sa.func.count()).join_from(SIDE, REQUEST).where(*theirs, waits)
 
@@ -269,8 +275,8 @@ def from_strangers(group_id: int, since: datetime) -> Statement:
 @rows(as_group)
 def partners(group_id: int) -> Statement:
     """The groups that it has asked, or that have asked it and were heard. No closed ones."""
-    asked = sa.select(SIDE.c.group_id).where(SIDE.c.given_by == group_id)
-    heard = sa.select(SIDE.c.given_by).where(SIDE.c.group_id == group_id, ~SIDE.c.is_unknown)
+    asked = sa.select(SIDE.c.group_id).where(SIDE.c.from_id == group_id)
+    heard = sa.select(SIDE.c.from_id).where(SIDE.c.group_id == group_id, ~SIDE.c.is_unknown)
     living = GROUP.c.id.in_(sa.union(asked, heard)), GROUP.c.stage != sa.literal(Stage.CLOSED.value)
     return sa.select(*GROUP_COLUMNS).where(*living).order_by(GROUP.c.folded, GROUP.c.id)
 

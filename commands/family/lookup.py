@@ -88,7 +88,7 @@ def _links(call: Call[Session]) -> list[Link]:
 
 
 def find_link(call: Call[Session], typed: str, is_key: bool) -> Link:
-    """By the name of the other group. Buttons and timers have `Link.key`."""
+    """By the name of the other group. Buttons and timers have its key."""
     found: list[Link] = []
     if call.request.who is Nobody.CLOCK:
         part_id, larger_id = map(int, typed.split("/"))

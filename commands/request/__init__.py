@@ -15,7 +15,7 @@ feature = Feature[Session](
     name="request",
     about=Text("requests: groups ask each other"),
     commands=(
-        Handler(commands.Ask, handlers.ask, window=handlers.window),
+        Handler(commands.Ask, handlers.ask, window=handlers.window, alone=show.alone),
         Handler(commands.List, show.list_requests),
         Handler(commands.Show, show.show),
         Handler(commands.Take, handlers.take, {"request": guards.may_take}, undo=restore),

@@ -16,13 +16,13 @@ _WHICH_GROUP = Text("Which group?")
 
 class Ask(Command):
     path = "request ask"
-    also = ("request add",)
+    also = ("request", "request add")
     about = Text("Ask another group for something")
     title, submit = Text("Ask another group"), Text("Send request")
     begins = (Begin(Text("Request"), Text("Another group answers by a day.")),)
     right = Right.FACILITATOR
     form = ("due",)
-    example = Text('/request ask "Who can host the next meeting?" who:anybody due:friday')
+    example = Text('/request ask "Who can host the next meeting?" who:anybody')
 
     text: Annotated[str, Line(about=Text("what you ask for"), label=Text("What do you ask for?"))]
     who: Annotated[
@@ -32,7 +32,6 @@ class Ask(Command):
             about=Text("a group, or anybody"),
             label=_WHICH_GROUP,
             hint=Text("Its name, the address of its page, or “anybody”."),
-            words=True,
         ),
     ]
     due: Annotated[datetime | None, Moment(about=Text("by when"), label=Text("Answer by"), day=True)] = None
@@ -40,7 +39,7 @@ class Ask(Command):
 
 class List(Command):
     path = "request list"
-    also = ("request", "requests")
+    also = ("requests",)
     about = Text("Show what groups ask of each other")
     title = Text("Requests")
     menu = Menu.MORE

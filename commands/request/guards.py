@@ -14,7 +14,7 @@ from commands.request.lookup import read
 from commands.request.rules import MOST_A_DAY, MOST_STEPS, MOST_WAITING, WEEK
 from storage import family, requests
 from storage.family import OtherGroup
-from storage.requests import ENDED, IN_WORK, Request, Status
+from storage.requests import Request, Status
 from storage.session import Session
 
 _OFFERS_LOOKED_AT = 1000
@@ -35,7 +35,7 @@ def _must_speak_for_group(call: Call[Session], request: Request) -> None:
 def may_answer(call: Call[Session], request: Request) -> None:
     """The group that has it, and one that has passed it on: that stays responsible."""
     is_asked = request.holder_id == call.group.id or request.asker_id != call.group.id
-    if request.left_at or request.state not in IN_WORK or not is_asked:
+    if request.left_at or not request.owes_answer or not is_asked:
         raise _refusal(call, request, Text("This request does not wait for your group."))
     _must_speak_for_group(call, request)
 
@@ -69,7 +69,7 @@ def may_decline(call: Call[Session], request: Request) -> None:
 
 def may_move(call: Call[Session], request: Request) -> None:
     """The group that has it, or the one that asks."""
-    if request.asker_id == call.group.id and request.state in (*IN_WORK, Status.OFFERED):
+    if request.asker_id == call.group.id and (request.owes_answer or request.state == Status.OFFERED):
         _must_speak_for_group(call, request)
         must_have_room(call, request)
     else:
@@ -85,7 +85,7 @@ def may_take(call: Call[Session], request: Request) -> None:
 def may_withdraw(call: Call[Session], request: Request) -> None:
     if request.asker_id != call.group.id:
         raise _refusal(call, request, Text("Only the group that asks can do this."))
-    if request.state in ENDED:
+    if request.is_over:
         raise _refusal(call, request, Text("This request is over."))
 
 

@@ -34,7 +34,7 @@ from commands.request.lookup import read
 from commands.request.rules import USUAL, WEEK, Kind
 from storage import family, requests
 from storage.family import OtherGroup
-from storage.requests import IN_WORK, Request, Status
+from storage.requests import Request, Status
 from storage.session import Session
 
 PURPOSE = "request"
@@ -186,7 +186,7 @@ def pass_on(call: Call[Session], command: Pass) -> Reply:
     guards.may_hand_over(call, request)
     sides = {side.group_id: side for side in requests.sides(call.tx, request.id)}
     earlier, name = sides.get(other.group.id), other.group.name
-    if earlier is not None and not earlier.left_at and earlier.given_by != call.group.id:
+    if earlier is not None and not earlier.left_at and earlier.from_id != call.group.id:
         raise malformed(
             "to", Text("This request came by way of {group}. Answer it, or give it back.", group=name)
         )
@@ -216,8 +216,8 @@ def decline(call: Call[Session], command: Decline) -> Reply:
     guards.may_decline(call, request)
     before = steps.snapshot(call.tx, request)
     changes: dict[str, Any] = {"state": Status.DECLINED}
-    if request.given_by not in (request.asker_id, 0):
-        changes = {"state": Status.WAITING, "holder_id": request.given_by, "taken_by": 0, "leaving": (own,)}
+    if request.from_id not in (request.asker_id, 0):
+        changes = {"state": Status.WAITING, "holder_id": request.from_id, "taken_by": 0, "leaving": (own,)}
     elif request.is_offer:
         changes = {"state": Status.OFFERED, "holder_id": 0, "taken_by": 0}
         changes["due_at"] = max(request.due_at, call.at + WEEK)
@@ -258,7 +258,7 @@ def call_ended(call: Call[Session], event: asking.ConsequenceDue) -> None:
     if event.poll.purpose != PURPOSE:
         return
     request = requests.by_key(call.tx, call.group.id, event.poll.subject)
-    is_ours = request is not None and request.state in IN_WORK and request.holder_id == call.group.id
+    is_ours = request is not None and request.owes_answer and request.holder_id == call.group.id
     nobody = replace(call, seat_or_none=None)
     if event.ending is Ending.WITHDRAWN:
         if request is not None and is_ours and request.state == Status.CONSIDERED:
@@ -276,6 +276,6 @@ def follow(call: Call[Session], command: Follow) -> Reply:
     request = command.request
     if request.state == Status.OFFERED and request.due_at <= call.at:
         steps.take(call, request, Kind.LAPSED, state=Status.LAPSED)
-    elif request.state in IN_WORK:
+    elif request.owes_answer:
         steps.remind(call, request)
     return Reply(())

@@ -90,8 +90,8 @@ def reading(
     known = {request.group_id}
     if not public:
         known |= {
-            request.given_by,
-            *(each.group_id for each in sides.values() if each.given_by == request.group_id),
+            request.from_id,
+            *(each.group_id for each in sides.values() if each.from_id == request.group_id),
         }
         if sides.keys() - known:
             known |= {group.id for group in family.members(tx, request.group_id)}

@@ -20,9 +20,8 @@ from commands.request.commands import Ask, List, Show
 from commands.request.lookup import read, reading
 from commands.request.rules import NEAR, WEEK, Kind
 from storage import requests
-from storage.db.base import ALWAYS
 from storage.groups import groups, people
-from storage.requests import IN_WORK, OwnRequest, Request, Status
+from storage.requests import OwnRequest, Request, Status
 from storage.session import Session
 
 LISTED, ON_PAGE, MOST_COUNTED, MOST_NEEDS = 10, 50, 1000, 10
@@ -75,6 +74,12 @@ def list_requests(call: Call[Session], command: List) -> Reply:
     return Reply(tuple(views.listed(readings, every, call.at, buttons, closed=closed, is_page=call.is_page)))
 
 
+def alone(call: Call[Session]) -> Reply | None:
+    """`/request` shows the list. Its button opens the window."""
+    is_typed = call.request.line.split()[-1:] not in ([], ["ask"], ["add"], ["new"])
+    return list_requests(call, List()) if is_typed and call.group_or_none else None
+
+
 def on_group_page(call: Call[Session]) -> Iterable[Block]:
     every = _listed(call, is_open=True, most=MOST_COUNTED)
     if not every and not _listed(call, is_open=False, most=1):
@@ -85,7 +90,7 @@ def on_group_page(call: Call[Session]) -> Iterable[Block]:
 def work(context: ReportContext[Session]) -> Iterable[Item]:
     """For the pinned card. Strangers do not get onto it, and an offer has its own card."""
     for request in requests.listed(context.tx, context.group.id, True, ON_CARD):
-        if request.state in IN_WORK and not request.is_unknown:
+        if request.owes_answer and not request.is_unknown:
             opens = views.button(request, views.label(request), Show.path)
             text = views.on_card(reading(context.tx, request, context.at))
             yield Item(
@@ -100,7 +105,7 @@ def needs(call: Call[Session]) -> Iterable[Need]:
     """In all the person's groups: what their group has to do, and what other groups did lately."""
     tx, person_id = call.tx, call.person.id or 0
     every = (
-        *requests.for_person(tx, person_id, True, ALWAYS),
+        *requests.for_person(tx, person_id, True),
         *requests.for_person(tx, person_id, False, call.at - NEAR),
     )
     return islice(filter(None, (_need(call, request) for request in every)), MOST_NEEDS)
@@ -115,7 +120,7 @@ def _need(call: Call[Session], request: OwnRequest) -> Need | None:
         and request.changed_at > at - WEEK
         and people.is_by_mail(tx, call.person.id or 0)
     )
-    owes = request.is_open and state in IN_WORK and request.holder_id == group_id
+    owes = request.is_open and request.owes_answer and request.holder_id == group_id
     owes = (
         owes
         and state != Status.CONSIDERED

@@ -16,7 +16,7 @@ from commands.request.rules import Kind, next_reminder
 from storage import family, news, outbox, record, requests
 from storage.db.numbers import next_number
 from storage.groups import groups, page, people, seats
-from storage.requests import ENDED, IN_WORK, Request, Side, SideBase, Status, Step
+from storage.requests import Request, Side, SideBase, Status, Step
 from storage.session import Session
 
 OFFER, ANSWER = "request offer", "request answer"
@@ -24,14 +24,14 @@ OFFER, ANSWER = "request offer", "request answer"
 UNDONE = "request.undone"
 
 
-def add_side(call: Call[Session], request_id: int, group_id: int, given_by: int, **values: bool) -> None:
+def add_side(call: Call[Session], request_id: int, group_id: int, from_id: int, **values: bool) -> None:
     """The group is on the request from now on. If it was before, it keeps its number."""
     tx = call.tx
     people.lock(tx, group_id)
     earlier = next((side for side in requests.sides(tx, request_id) if side.group_id == group_id), None)
     number = earlier.number if earlier else next_number(tx, group_id, "request")
     side = SideBase(
-        request_id=request_id, group_id=group_id, number=number, given_by=given_by, changed_at=call.at,
+        request_id=request_id, group_id=group_id, number=number, from_id=from_id, changed_at=call.at,
         since=earlier.since if earlier else call.at,
     )  # fmt: skip
     requests.save_side(tx, side, **values)
@@ -72,7 +72,7 @@ def take(
         is_own, leaves = side.group_id == group_id, side.group_id in gone
         is_unknown = side.is_unknown and not (is_own and kind is not Kind.DECLINED)
         requests.save_side(
-            tx, side, left_at=step_id if leaves else 0, is_open=not leaves and now.state not in ENDED,
+            tx, side, left_at=step_id if leaves else 0, is_open=not leaves and not now.is_over,
             changed_at=call.at, is_unknown=is_unknown,
         )  # fmt: skip
         _enter(call, side, side.group_id if kind is Kind.LAPSED else group_id, f"request.{kind}", facts)
@@ -115,7 +115,7 @@ def _follow_up(call: Call[Session], request: Request) -> Request:
     outbox.cancel_timers(tx, "request follow", request.key)
     if request.state == Status.OFFERED:
         outbox.add_timer(tx, "request follow", request.key, max(request.due_at, call.at))
-    elif request.state in IN_WORK:
+    elif request.owes_answer:
         outbox.add_timer(tx, "request follow", request.key, next_reminder(request.due_at, call.at))
     return requests.by_key(tx, request.group_id, request.key) or request
 

@@ -63,7 +63,7 @@ async def test_what_each_press_answers(world: World) -> None:
     await dan.says("/objection withdraw O-1")
     await ana.says('/object O-1 answer "No." stays')
     heard = await chloe.says("/object O-1 open")
-    assert heard.text == "Your objection stays open."
+    assert heard.text == "Your objection stays open.\n[1] Ask a mediator"
     assert f"chloé still objects. {REASON}" in heard.post()
     heard = await ben.says('/object O-1 overrule "Page 4 has the prices."')
     assert heard.text == (

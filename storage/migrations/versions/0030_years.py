@@ -105,7 +105,7 @@ def groups_ask_each_other() -> None:
         sa.Column("request_id", sa.Integer(), nullable=False),
         sa.Column("group_id", sa.Integer(), nullable=False),
         sa.Column("number", sa.Integer(), nullable=False),
-        sa.Column("given_by", sa.Integer(), nullable=False),
+        sa.Column("from_id", sa.Integer(), nullable=False),
         sa.Column("since", UtcDateTime(), nullable=False),
         sa.Column("is_advice", sa.Boolean(), nullable=False),
         sa.Column("is_unknown", sa.Boolean(), nullable=False),
@@ -117,7 +117,7 @@ def groups_ask_each_other() -> None:
         sa.PrimaryKeyConstraint("request_id", "group_id"),
         sa.UniqueConstraint("group_id", "number"),
     )
-    op.create_index("ix_request_side_given", "request_side", ["given_by", "group_id", "since"])
+    op.create_index("ix_request_side_given", "request_side", ["from_id", "group_id", "since"])
     op.create_index("ix_request_side_open", "request_side", ["group_id", "is_open", "changed_at"])
     op.create_table(
         "request_step",
