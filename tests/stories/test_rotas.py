@@ -322,7 +322,7 @@ async def test_a_group_without_stakeholder_groups_rotates_among_its_members(worl
     for each in (ben, cleo):
         await each.says("/join")
     form = await ana.opens("/rota create")
-    assert [field.name for field in form.fields] == ["role", "every", "starts"]
+    assert [field.name for field in form.fields] == ["role", "every", "starts", "pool"]
     names = {"ana", "ben", "cleo"}
     started = (await ana.says('/rota create facilitator "every monday"')).text
     assert all(name in started for name in names)
