@@ -39,9 +39,9 @@ def roll_now(tx: Session, group_id: int, opens_at: datetime, closes_at: datetime
     here = rolls.sizes_now(tx, group_id, opens_at, closes_at, awaits_invited(opens_at, closes_at))
     sizes = {size.stakeholder: RollSize(*size) for size in here}
     ordered = [
-        sizes.pop(group.name, RollSize(group.name, 0, 0))
-        for group in groups.stakeholders(tx, group_id)
-        if group.name in sizes or not group.closed
+        sizes.pop(name, RollSize(name, 0, 0))
+        for name, is_closed in groups.stakeholder_names(tx, group_id)
+        if name in sizes or not is_closed
     ]
     return with_unmet((*ordered, *sizes.values()), marks.unmet(tx, group_id))
 

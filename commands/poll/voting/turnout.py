@@ -42,8 +42,8 @@ def needed_in(
     tx: Session, group_id: int, turnout: Turnout, method: str, opens_at: datetime, closes_at: datetime
 ) -> Needed:
     """How many would have to vote in such a poll of the group."""
-    here, expected = rolls.electorate(tx, group_id, opens_at, closes_at, opens_at - NEW_FOR)
-    return needed(turnout, here + sum(marks.unmet(tx, group_id).values()), expected, Method(method))
+    voters, here = rolls.electorate(tx, group_id, opens_at, closes_at, opens_at - NEW_FOR)
+    return needed(turnout, here + sum(marks.unmet(tx, group_id).values()), voters - here, Method(method))
 
 
 def asked_at(poll: Poll) -> datetime:
