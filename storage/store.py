@@ -90,12 +90,16 @@ class Store:
         self._newest = _Newest(database)
         self._connection = Connection(database, writes=True)
         self._connection.open()
+        self._threads = self._start()
+
+    def _start(self) -> list[threading.Thread]:
         reads = (*[self._reads] * READERS, self._long_reads)
         served = [(self._writes, self._connection)]
-        served += [(queue, Connection(database, writes=False)) for queue in reads]
-        self._threads = [threading.Thread(target=self._serve, args=each, daemon=True) for each in served]
-        for thread in self._threads:
+        served += [(queue, Connection(self.database, writes=False)) for queue in reads]
+        threads = [threading.Thread(target=self._serve, args=each, daemon=True) for each in served]
+        for thread in threads:
             thread.start()
+        return threads
 
     async def write(self, work: Callable[[Session], R], *, lane: str = "", long: bool = False) -> R:
         """Runs `work` in a transaction and returns after its commit. It may run more than once."""
@@ -153,18 +157,21 @@ class Store:
 
     def _serve(self, queue: _Queue, connection: Connection) -> None:
         while waiting := _next(queue, connection):
-            while waiting:
-                batch = self._batch(waiting)
-                del waiting[: len(batch)]
-                try:
-                    self._settle(connection, batch)
-                except _CannotBegin as refused:
-                    everybody = (*batch, *waiting, *_waiting(queue))
-                    self._give([_Outcome(work, fault=_as_trouble(refused.fault)) for work in everybody])
-                    break
-            if connection.clean_at is not None:
-                connection.clean()
+            self._run(queue, connection, waiting)
         connection.close()
+
+    def _run(self, queue: _Queue, connection: Connection, waiting: list[_Work]) -> None:
+        while waiting:
+            batch = self._batch(waiting)
+            del waiting[: len(batch)]
+            try:
+                self._settle(connection, batch)
+            except _CannotBegin as refused:
+                everybody = (*batch, *waiting, *_waiting(queue))
+                self._give([_Outcome(work, fault=_as_trouble(refused.fault)) for work in everybody])
+                break
+        if connection.clean_at is not None:
+            connection.clean()
 
     def _batch(self, waiting: Sequence[_Work]) -> Sequence[_Work]:
         """The first of them, and those behind it who can share its transaction."""

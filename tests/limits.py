@@ -4,9 +4,11 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping
+from datetime import datetime
+from typing import Any
 
 from adapters.web.rendering import Renderer, hidden
-from bot.blocks import Block, Button, Buttons, More, Option, Select, in_chat
+from bot.blocks import Block, Button, Buttons, Select, in_chat
 from bot.boundary import Form, Reader
 from bot.engine import ENGINE_PATHS
 from bot.offers import PICK
@@ -15,6 +17,7 @@ from bot.parse.spec import ADDED, Spec
 from bot.parse.token import MOST as LONGEST_TOKEN
 from bot.parse.token import pack, unpack, unpack_pick
 from bot.system import new_key
+from bot.text import Plural, Text
 from bot.text.plain import plain
 from bot.text.writer import PlainMarkup, write
 from tests.adapters.discord.fits import check_discord, check_discord_form
@@ -35,6 +38,8 @@ LONGEST_CHOICE = 100
 
 
 def check_blocks(blocks: tuple[Block, ...], reader: Reader, specs: Mapping[str, Spec]) -> None:
+    if (seen := (reader, _shape(blocks))) in _drawn:
+        return
     assert len(blocks) <= MOST_BLOCKS
     buttons = [button for block in in_chat(blocks) if isinstance(block, Buttons) for button in block.buttons]
     assert len(buttons) <= MOST_BUTTONS
@@ -47,35 +52,44 @@ def check_blocks(blocks: tuple[Block, ...], reader: Reader, specs: Mapping[str, 
         check_command(label, button.path, dict(button.values), specs)
     for select in (block for block in blocks if isinstance(block, Select)):
         check_select(select, reader, specs)
-    if (seen := (reader, *map(_without_keys, blocks))) not in _drawn:
-        assert plain(blocks, reader).strip(), "a message without words"
-        check_slack(blocks, reader)
-        check_discord(blocks, reader)
-        assert Renderer(reader=reader, hidden=hidden(once="k3y")).cards(blocks)
-        _drawn.add(seen)
+    assert plain(blocks, reader).strip(), "a message without words"
+    check_slack(blocks, reader)
+    check_discord(blocks, reader)
+    assert Renderer(reader=reader, hidden=hidden(once="k3y")).cards(blocks)
+    _drawn.add(seen)
 
 
 _drawn: set[tuple[object, ...]] = set()
-"""Messages that fit every platform. Most stories show the same ones, so each is drawn once."""
+"""The shapes of messages that fit every platform. Most stories show the same ones, so each is drawn once."""
+_HARMLESS = re.compile(r"[A-Za-z0-9][A-Za-z0-9 ,.?-]{0,31}").fullmatch
 _KEY = re.compile(rf"[\w-]{{{len(new_key())}}}")
 
 
-def _without_keys(part: Block | Button | Option) -> object:
-    """What tells it from others. Keys are new in each story, and all are equally long."""
-    match part:
-        case Buttons():
-            return tuple(map(_without_keys, part.buttons))
-        case More():
-            return tuple(map(_without_keys, (part.button, *part.blocks)))
-        case Button():
-            return part.label, part.path, part.style, part.about, _KEY.sub("key", str(part.values))
-        case Select():
-            options = tuple(map(_without_keys, part.options))
-            return part.label, part.path, part.param, part.most, options, _KEY.sub("key", str(part.values))
-        case Option():
-            return part.label, part.about, _KEY.sub("key", part.value)
-        case _:
-            return part
+def _shape(part: Any) -> object:
+    """What can make a message fit, or not. Which moment it names cannot, nor a small number, nor a few plain words in
+    a sentence. Keys are new in each story, and all are equally long."""
+    kind = type(part)
+    if kind is Text:
+        return part.source, part.context, *map(_shape, part.args.values())
+    if kind is str:
+        return str if _HARMLESS(part) else part
+    if kind is tuple:
+        return tuple(map(_shape, part))
+    if kind is Button:
+        values = _KEY.sub("key", str(part.values))
+        return part.label, part.path, part.style, values, part.to is None, _shape(part.about)
+    if kind is Select:  # Its options must not read alike.
+        options = tuple((each.label, each.about, _KEY.sub("key", each.value)) for each in part.options)
+        return part.label, part.path, part.param, part.most, options, _KEY.sub("key", str(part.values))
+    if kind is Plural:
+        return part.one, *map(_shape, part.args.values())
+    if kind is int:
+        return part if part < 2 else len(str(part)) + 1
+    if kind is datetime:
+        return datetime
+    if names := getattr(kind, "__dataclass_fields__", None):
+        return kind, *(_shape(getattr(part, name)) for name in names)
+    return part
 
 
 def check_command(label: str, path: str, given: Mapping[str, str], specs: Mapping[str, Spec]) -> None:

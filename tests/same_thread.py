@@ -1,0 +1,47 @@
+"""A store without threads, for stories in which one thing happens after the other.
+
+Waking another thread for each transaction was two fifths of a story's work. Batches, commits and rollbacks are those of
+the real store. Its threads work in tests/storage, tests/engine, the benches, and in each story that takes `tmp_path`.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import threading
+from collections.abc import Callable, Sequence
+from typing import TypeVar
+
+from storage.session import Session
+from storage.store import Connection, Store, _Outcome, _Queue, _waiting
+
+R = TypeVar("R")
+
+
+class SameThreadStore(Store):
+    """Runs transactions in the event loop, once all that is ready has had its turn."""
+
+    def _start(self) -> list[threading.Thread]:
+        self._reader = Connection(self.database, writes=False)
+        return []
+
+    def _ask(
+        self, queue: _Queue, work: Callable[[Session], R], lane: str = "", long: bool = False
+    ) -> asyncio.Future[R]:
+        answer = super()._ask(queue, work, lane, long)
+        answer.get_loop().call_soon(self._drain, queue)
+        return answer
+
+    def _drain(self, queue: _Queue) -> None:
+        if waiting := _waiting(queue):
+            self._run(queue, self._connection if queue is self._writes else self._reader, waiting)
+
+    def _give(self, outcomes: Sequence[_Outcome], promised: bool = False) -> None:
+        if not outcomes[0].work.loop.is_closed():
+            self._answer(outcomes, promised)
+
+    def close(self) -> None:
+        for queue in (self._writes, self._reads, self._long_reads):
+            self._drain(queue)
+        super().close()
+        self._connection.close()
+        self._reader.close()
