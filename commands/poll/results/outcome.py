@@ -9,6 +9,9 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import replace
 
+from bot.blocks import Button, Buttons, Paragraph
+from bot.codec import unpack_reply
+from bot.text import Words
 from commands.poll.results import result_json
 from commands.poll.results.declaring import declarers, tied_answers
 from commands.poll.rules.methods import Method
@@ -31,9 +34,19 @@ def outcome_of(tx: Session, poll: PollBase | Over, *, public: bool = False) -> O
     """
     row = poll if isinstance(poll, Over) else over.of(tx, poll.id)
     outcome, decision = _before_replacement(tx, row, public=public), row.decision
+    if row.poll.failure:
+        outcome = result.not_done(outcome, failure_of(row.poll)[0])
     if decision is not None and decision.state == DecisionState.SUPERSEDED:
         outcome = declared.replaced(outcome, decision)
     return outcome
+
+
+def failure_of(poll: PollBase) -> tuple[Words, tuple[Button, ...]]:
+    """Why its consequence could not be carried out, and the buttons for who asked."""
+    why, offered = unpack_reply(poll.failure).blocks
+    assert isinstance(why, Paragraph)
+    assert isinstance(offered, Buttons)
+    return why.text, offered.buttons
 
 
 def outcomes_of_parts(tx: Session, whole: PollBase, *, public: bool = False) -> dict[str, Outcome]:
@@ -62,6 +75,8 @@ def _before_replacement(tx: Session, row: Over, *, public: bool) -> Outcome:
         outcome = result.signed(signatures.signed(tx, poll.id))
     elif counted is None:
         outcome = result.commented(comments.heard(tx, poll.id))
+    elif poll.is_check_in and not poll.is_graded:
+        outcome = result.checked_in(poll, counted)
     elif due_at is not None:
         able = [] if poll.part else declarers(tx, poll)  # A report would ask that for each of its parts.
         tie = result.by_votes(poll, counted).text if tied_answers(poll) else None
