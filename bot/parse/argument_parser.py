@@ -410,11 +410,14 @@ class _Line:
             param for param in waiting[len(before) + 1 :] if takes_rhythm(param) and not takes_date(param)
         )
         before = [*before, *(param for param in rhythms if self._placer.find(param, loose))]
+        typed = sentence(loose)
         for number, param in enumerate(before):
             if loose:
                 loose = self._take_one(param, before[number + 1 :], loose, text)
         if text is not None and loose:
             loose = self._take_text(text, loose)
+            if self._spec.params_that(takes_rhythm) and text.name not in CONTENT:  # `host weekly from may`
+                self._placer.unsure |= self._given.get(text.name, "") not in typed
         left = self._placer.place(loose)
         if left and (needed := self._needed(with_ids=text is None)) is not None and needed is not text:
             self._given[needed.name], left = joined(left), []  # It does not fit, and is told so.
@@ -525,6 +528,7 @@ class _Line:
             self._left, loose = [loose[-1], *self._left], loose[:-1]
         named = any(word.name and not word.text[0].isupper() for word in loose)
         parted = len(loose) > 1 and any(word.quoted for word in loose)
+        parted |= param.name == "question" and any(word.text == "|" for word in loose)
         if named or parted or (len(loose) > 1 and placer.may_end_otherwise(loose, param)):
             placer.unsure = True
         self._given[param.name] = sentence(loose)

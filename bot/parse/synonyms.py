@@ -23,7 +23,7 @@ _VERBS: Final = (
     ("schedule", "set change edit plan start create"),
     ("show", "view see display get read detail details info information status result results"),
     ("list", "all ls index overview search find browse history every"),
-    ("next", "list all who now current today calendar"),
+    ("rota.next", "list all who now current today calendar mine schedule"),
     ("extend due snooze", ("extend due until snooze later postpone delay prolong deadline date reschedule move push"
      " defer")),
     ("assign handover override", "assign reassign give delegate transfer handover handoff hand to for a"),
@@ -35,7 +35,7 @@ _VERBS: Final = (
     ("poll.show decision.show", "reopen"),
     ("reminder.add", "set"),
     ("reminder.snooze", "edit change"),
-    ("meeting.move", "postpone delay reschedule push shift"),
+    ("meeting.move", "postpone delay reschedule push shift moved postponed rescheduled"),
     ("objection.accept", "resolve resolved close done solved satisfied accepted"),
     ("objection.keep", "reopen maintain insist"),
     ("objection.rule", "dismiss reject deny override"),
@@ -67,38 +67,33 @@ _FIRST: Final = (
     ("poll open", "ask, decide, motion, start vote, new vote, create vote, open vote, call vote"),
     ("poll open method:hum", "hum"),
     ("poll sign", "sign"),
-    ("poll sign nobody", "unsign, poll unsign, withdraw signature, withdraw my signature"),
+    ("poll sign nobody", "unsign, poll unsign, withdraw signature, withdraw my signature, remove my signature"),
     ("poll results", "result, results"),
     ("poll list search:", "search, find, poll search, poll find"),
     ("decision list search:", "decision search, decision find"),
     ("poll minutes", "minutes"),
-    ("poll objections", "objections, objection list"),
+    ("poll objections", "objections, objection list, objection who objects, who objects"),
     ("poll votes", "votes, who voted"),
     ("poll voters", "voters"),
-    ("meeting show", "start meeting, begin meeting, meeting start, meeting begin"),  # It begins by itself.
     ("meeting move longer", "meeting extend, meeting prolong, extend meeting"),
     ("meeting move earlier", "meeting bring forward, meeting move up"),
     ("meeting move shorter", "meeting shorten"),
     ("meeting edit", "meeting make it, meeting shorten to, meeting extend to"),
     ("meeting edit until", "meeting extend until, meeting extend till"),
-    ("meeting cancel", "meeting call off"),
-    ("meeting come cannot", "meeting not coming, meeting not here, meeting not there"),
-    ("meeting show", "meeting notes, meeting when, meeting where, meeting link"),
     ("meeting topic", "topic, add topic, agenda add, meeting add topic"),
     ("meeting topic remove", ("remove topic, agenda remove, meeting remove topic, meeting delete topic,"
      " meeting cancel topic, meeting drop topic")),
-    ("meeting next", "next speaker, meeting next speaker"),
-    ("meeting take", "next topic, meeting next topic, meeting skip"),
-    ("meeting take end", "end meeting, close meeting, finish meeting, meeting end, meeting over, meeting close"),
-    ("meeting speak", "raise hand, meeting hand, meeting raise hand"),
-    ("meeting speak cancel", "lower hand, meeting lower hand, meeting hand down"),
-    ("meeting come here", "i am here, i was there, meeting here"),
+    ("meeting take end", ("end meeting, close meeting, finish meeting, meeting end, meeting over, meeting close,"
+     " meeting adjourn, meeting adjourned, meeting wrap up")),
+    ("meeting speak cancel", "lower hand, meeting lower hand, meeting hand down, q-, meeting q-"),
+    ("meeting come here", "i am here, i was there, present+"),
     ("call", "call for, call consensus, propose, proposal, consensus"),
     ("action add", "task, todo, issue, card"),
     ("action list me", "action mine, actions mine, my actions, my tasks"),
     ("action", "remind @"),  # Nobody is reminded for somebody else.
     ("undo", "poll undo, action undo"),
     ("object", "block, veto, opposition"),
+    ("object none", "objection no objection, no objection"),
     ("object kind:comment", "comment, comment on, concern"),
     ("outcome", "declare outcome, declare result"),
     ("away", "holiday, holidays, vacation, absent, ooo, out"),
@@ -162,6 +157,8 @@ BEFORE_IDS: Final = one_of("on in for to of about a the my poll vote action")
 """Words before a short id: `vote yes on poll P-1`."""
 POLITE: Final = one_of("sorry please pls thanks oops unfortunately")
 """They change nothing."""
+FILLERS: Final = POLITE | one_of("ok okay fine now then it that with me again everyone all")
+"""Behind a phrase that says all."""
 BEGINS_REASON: Final = one_of("no not nobody because since too already sorry obsolete duplicate we i")
 """Behind a verb they say why, and name nothing."""
 LATE: Final = r"(?:(?:i|i['’]?(?:ll|m)|am|will|may|might|be|running|a|bit|little|\d+ ?(?:min\w*)?) )*late\b.*"

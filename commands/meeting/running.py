@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import datetime, timedelta
 from typing import Final
 
-from bot.blocks import Block
+from bot.blocks import Block, button
 from bot.daily import MAILED
 from bot.feature import Call
 from bot.people import Group, Role
@@ -56,7 +56,9 @@ def the_running(call: Call[Session], named: Meeting | None) -> Meeting:
         for last in meetings.ended(call.tx, call.group.id, 1, since=call.begins):
             if last.ended_at is not None and call.at - last.ended_at < GRACE:
                 raise _is_over(call, last)
-        raise Refusal(Text("No meeting runs now."))
+        raise Refusal(
+            Text("No meeting runs now."), buttons=(button(Text("Meetings"), "meeting list", call.group.id),)
+        )
     if len(run) > 1:
         raise Refusal(
             Text("Several meetings run. Name one: {ids}.", ids=listing(*(each.short for each in run)))

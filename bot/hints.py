@@ -1,0 +1,65 @@
+"""What a refusal offers to go on with: what may be meant, **Edit**, or the thing itself with its buttons."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from bot.addresses import AccountRef
+from bot.blocks import Button, Buttons, Paragraph
+from bot.boundary import Answer, Door, Reply
+from bot.feature import Call
+from bot.offers import EDIT, YES
+from bot.parse import drafts
+from bot.parse.tokenizer import LETTERED
+from bot.parse.word_kinds import bare, joined
+from bot.ports import T
+from bot.ready import PreparedCommand
+from bot.refusals import NotUnderstood, Refusal, Why
+from bot.text import Text
+
+_SHOWN = 200
+"""Characters of the words that were not understood."""
+
+
+def can_be_edited(reply: Reply, ready: PreparedCommand[T]) -> bool:
+    """Whether a person typed something that is worth keeping, or can choose what they meant."""
+    is_typed = isinstance(ready.request.who, AccountRef) and ready.request.door is not Door.PRESS
+    return is_typed and bool(reply.faults) and bool(ready.given or reply.faults[0].answers)
+
+
+def with_edit_buttons(call: Call[T], reply: Reply, ready: PreparedCommand[T]) -> Reply:
+    """Adds a button for each value that may be meant, or **Edit**. Each has a draft of what was typed."""
+    fault, spec, buttons = reply.faults[0], ready.spec, []
+    for label, value in fault.answers if len(reply.faults) == 1 else ():
+        given = {**ready.given, fault.field: value} if fault.field else ready.given
+        values = (("draft", drafts.keep(call, spec, given)), *drafts.secret_values(spec, given))
+        buttons.append(Button(label, YES, values))
+    if not buttons or fault.edits:
+        buttons.append(Button(Text("Edit"), EDIT, (("draft", drafts.keep(call, spec, ready.given)),)))
+    return replace(reply, blocks=(*reply.blocks, Buttons(tuple(buttons))))
+
+
+def misread(refusal: Refusal, ready: PreparedCommand[T]) -> NotUnderstood | None:
+    """`rota pause` names no rotation "pause": the words were only guessed to be a name. None: the refusal is right."""
+    spec, words, line = ready.spec, ready.words, ready.request.line.casefold()
+    noun = spec.path.partition(" ")[0]
+    is_guess = spec.is_about_thing and f"{noun} " in line and spec.path not in line
+    is_talk = words and bare(words, mentions=False) == words and not LETTERED.fullmatch(words[0].text)
+    if not is_guess or not is_talk:
+        return None
+    unplaced = ("", spec.positional[0].name) if spec.command.reads else ("",)
+    if not any(fault.field in unplaced and not fault.answers for fault in refusal.faults):
+        return None
+    return NotUnderstood(refusal, joined(words), spec.path if spec.command.reads else f"{noun} show")
+
+
+def with_thing(unknown: NotUnderstood, shown: Answer) -> Reply | None:
+    """No list of phrases has all that people say. But a thing has a button for all that can be done with it. None: it
+    cannot be `shown`."""
+    if not isinstance(shown, Reply) or shown.why not in (None, Why.INCOMPLETE):
+        return None
+    text = Text(
+        "I do not understand “{typed}”. Nothing was changed. Please use a button below.",
+        typed=unknown.typed[:_SHOWN],
+    )
+    return Reply((Paragraph(text), *shown.blocks), Why.UNKNOWN_COMMAND, reader=shown.reader)
