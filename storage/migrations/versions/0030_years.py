@@ -15,6 +15,7 @@ def upgrade() -> None:
     check_ins()
     one_card_for_a_meeting()
     consequences_of_polls()
+    calm_channel()
 
 
 def one_card_for_a_meeting() -> None:
@@ -44,3 +45,18 @@ def consequences_of_polls() -> None:
     op.drop_index("ix_poll_charter_subject", "poll_charter")
     op.drop_column("poll_charter", "purpose")
     op.drop_column("poll_charter", "subject")
+
+
+def calm_channel() -> None:
+    """The pinned card takes the place of several posts, and no timer reminds a channel of a poll."""
+    op.drop_column("group", "reminders")
+    op.execute("DELETE FROM timer WHERE kind = 'poll remind'")
+    op.execute("DELETE FROM outbox WHERE kind IN ('rota began', 'rota changed', 'daily names')")
+    op.execute(
+        "DELETE FROM called WHERE day != (SELECT min(day) FROM called AS same WHERE"
+        " same.group_id = called.group_id AND same.person_id = called.person_id)"
+    )
+    with op.batch_alter_table("called") as table:
+        table.drop_constraint("pk_called", type_="primary")
+        table.drop_column("day")
+        table.create_primary_key("pk_called", ["group_id", "person_id"])
