@@ -11,7 +11,7 @@ from bot.feature import Call
 from bot.offers import EDIT, YES
 from bot.parse import drafts
 from bot.parse.tokenizer import LETTERED
-from bot.parse.word_kinds import bare, joined
+from bot.parse.word_kinds import bare, takes_people
 from bot.ports import T
 from bot.ready import PreparedCommand
 from bot.refusals import NotUnderstood, Refusal, Why
@@ -41,16 +41,21 @@ def with_edit_buttons(call: Call[T], reply: Reply, ready: PreparedCommand[T]) ->
 
 def misread(refusal: Refusal, ready: PreparedCommand[T]) -> NotUnderstood | None:
     """`rota pause` names no rotation "pause": the words were only guessed to be a name. None: the refusal is right."""
-    spec, words, line = ready.spec, ready.words, ready.request.line.casefold()
+    spec, words, line = ready.spec, ready.words, ready.request.line.lower()
     noun = spec.path.partition(" ")[0]
     is_guess = spec.is_about_thing and f"{noun} " in line and spec.path not in line
     is_talk = words and bare(words, mentions=False) == words and not LETTERED.fullmatch(words[0].text)
     if not is_guess or not is_talk:
         return None
-    unplaced = ("", spec.positional[0].name) if spec.command.reads else ("",)
-    if not any(fault.field in unplaced and not fault.answers for fault in refusal.faults):
+    people = [
+        each.name for each in spec.params_that(takes_people) if ready.given.get(each.name, "")[:1].islower()
+    ]
+    unplaced = ("", spec.positional[0].name)
+    if not any(
+        each.field in people or (each.field in unplaced and not each.answers) for each in refusal.faults
+    ):
         return None
-    return NotUnderstood(refusal, joined(words), spec.path if spec.command.reads else f"{noun} show")
+    return NotUnderstood(refusal, ready.request.line[line.index(noun) + len(noun) :].strip(), noun)
 
 
 def with_thing(unknown: NotUnderstood, shown: Answer) -> Reply | None:

@@ -33,6 +33,7 @@ from bot.parse.doubtful_dates import dated_text, with_end
 from bot.parse.free_words import WordPlacer
 from bot.parse.lists import read_list
 from bot.parse.spec import GROUP, Param, Spec, is_name
+from bot.parse.synonyms import FILLERS
 from bot.parse.text_ends import TextTrimmer
 from bot.parse.tokenizer import LETTERED, SHORT_ID, Word, join_list
 from bot.parse.word_kinds import (
@@ -393,13 +394,10 @@ class _Line:
         what is in quotes, or what remains."""
         counts = loose[0].text.isdecimal() and self._placer.begins_value(loose)  # `edit 90 minutes`
         if loose[-1].text.isdecimal() and not loose[-1].quoted:  # `edit friday 4`, `edit length 45`
-            counts = counts or bool(self._placer.for_time(joined(loose))) or self._is_length(loose)
-        if (
-            len(waiting) == 1
-            and waiting[0].required
-            and _is_numbered(waiting[0], self._numbered)
-            and not counts
-        ):
+            is_length = len(loose) == 2 and "lasts" in (loose[0].text, *self._spec.also_called(loose[0].text))
+            counts = counts or is_length or bool(self._placer.for_time(joined(loose)))
+        lacks_only_id = len(waiting) == 1 and waiting[0].required and _is_numbered(waiting[0], self._numbered)
+        if lacks_only_id and not counts:
             start, end = self._placer.find(waiting[0], loose) or (0, 1)  # `by D-2`, `close "Shall we meet?"`
             self._given[waiting[0].name] = joined(loose[start:end])
             loose = self._placer.without(loose, start, end)
@@ -417,14 +415,13 @@ class _Line:
         if text is not None and loose:
             loose = self._take_text(text, loose)
             if self._spec.params_that(takes_rhythm) and text.name not in CONTENT:  # `host weekly from may`
-                self._placer.unsure |= self._given.get(text.name, "") not in typed
+                self._placer.unsure |= (
+                    name := self._given.get(text.name, "")
+                ) not in typed or name in FILLERS
         left = self._placer.place(loose)
         if left and (needed := self._needed(with_ids=text is None)) is not None and needed is not text:
             self._given[needed.name], left = joined(left), []  # It does not fit, and is told so.
         self._left += left
-
-    def _is_length(self, words: Sequence[Word]) -> bool:
-        return len(words) == 2 and "lasts" in (words[0].text, *self._spec.also_called(words[0].text))
 
     def _needed(self, *, with_ids: bool = False) -> Param | None:
         """The first parameter that is required and has no value yet."""
@@ -528,7 +525,7 @@ class _Line:
             self._left, loose = [loose[-1], *self._left], loose[:-1]
         named = any(word.name and not word.text[0].isupper() for word in loose)
         parted = len(loose) > 1 and any(word.quoted for word in loose)
-        parted |= param.name == "question" and any(word.text == "|" for word in loose)
+        parted |= param.name == "question" and any(word.text in ("|", "parts") for word in loose)
         if named or parted or (len(loose) > 1 and placer.may_end_otherwise(loose, param)):
             placer.unsure = True
         self._given[param.name] = sentence(loose)

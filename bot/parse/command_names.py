@@ -46,6 +46,7 @@ class CommandNames:
         self._noun_of = {name: spec.path.partition(" ")[0] for name, spec in self._short.items()}
         self._noun_of |= {noun: noun for noun in self._nouns}
         """The noun for the first word of a line: "poll" for "poll" and for "vote"."""
+        self._noun_behind = {path.split()[0]: spec.path.split()[0] for path, spec in paths if " " in path}
         self._first_words = {name.partition(" ")[0] for name in (*self._short, *self._by_path)}
         own = {
             name: spec

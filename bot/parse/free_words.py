@@ -133,9 +133,7 @@ class WordPlacer:
             return often
         if once is None or not is_value(once, phrase):
             return None
-        return (
-            once if once.required or not self._for_choice(phrase) else None
-        )  # `edit 90 minutes` is a length.
+        return once if once.required or not self._for_choice(phrase) else None  # `90 minutes` is a length.
 
     def for_time_behind(self, phrase: str) -> Param | None:
         """The same behind other words: `Hall 2 friday` is no hour of Friday. `2 days before christmas` is one date."""

@@ -86,7 +86,7 @@ _FIRST: Final = (
     ("meeting take end", ("end meeting, close meeting, finish meeting, meeting end, meeting over, meeting close,"
      " meeting adjourn, meeting adjourned, meeting wrap up")),
     ("meeting speak cancel", "lower hand, meeting lower hand, meeting hand down, q-, meeting q-"),
-    ("meeting come here", "i am here, i was there, present+"),
+    ("meeting come here", "i am here, i was there, present+, meeting here"),
     ("call", "call for, call consensus, propose, proposal, consensus"),
     ("action add", "task, todo, issue, card"),
     ("action list me", "action mine, actions mine, my actions, my tasks"),
@@ -167,6 +167,7 @@ LITTLE_WORDS: Final = one_of("a an the my our me all")
 _OURS: Final = {word: ours for ours, words in _FIRST for word in words.split(", ")}
 _BEGINNINGS: Final = frozenset(ours for ours, _ in _FIRST) | {
     "group", "help vote", "manage channels", "manage settings", "agenda", "meet", "meeting", "member", "record", "turn",
+    "next speaker", "next topic", "raise hand",
 }  # fmt: skip
 """Our own first words, for those who type them in another language."""
 

@@ -44,7 +44,7 @@ def come(call: Call[Session], command: Come) -> Reply:
     may_come(call, meeting)
     if meeting.state == meetings.PLANNED and answer is Answer.HERE:
         raise Refusal(Text("This meeting has not begun."))
-    must_be_names(call, command.who, may_be_guests=meeting.state != meetings.PLANNED)
+    must_be_names(call, command.who)
     replies = [_answer_for(call, meeting, answer, who) for who in command.who or (None,)]
     return Reply(tuple(block for reply in replies for block in reply.blocks))
 
