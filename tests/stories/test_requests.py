@@ -66,7 +66,7 @@ async def test_members_are_asked_and_their_result_goes_back(world: World) -> Non
         await does(actor, "/vote P-2 agree", TEAM)
     later = await world.passes(days=8)
     assert any("Drafting team answered by a call. Passed." in post for post in later.told("ana"))
-    assert world.card("answered by a call"), "the members of the Council read it, too"
+    assert "answered by a call. Passed." in later.post(), "the members of the Council read it, too"
     await does(ana, '/request dispute Q-1 "It names no date"')
     await ana.presses("Ask a mediator")
     window = world.answer
