@@ -5,7 +5,7 @@ These ask every feature, and know none of them. All pass through these types.
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from datetime import datetime
 from enum import StrEnum
 from typing import Any, Generic
@@ -39,6 +39,12 @@ class Section(StrEnum):
     """What a group could set up. Coordinators read each of them once."""
     PARTICIPATION = "participation"
     """How many took part, in one sentence."""
+    SUMMARY = "summary"
+    """For the report on the time from `since` until `until`: its numbers, in one line each."""
+    CARRIED_OUT = "carried out"
+    """For the same: each decision of that time, and earlier ones that were worked on, with how far it was at its end."""
+    REPORTS = "reports"
+    """The report to read now, for the pinned card and the weekly post. Its button opens it."""
 
 
 @frozen(kw_only=True)
@@ -56,6 +62,8 @@ class ReportContext(Generic[T]):
     coordinates: bool
     person: int | None = None
     """The id of the reader, if it is for one person."""
+    begins: datetime | None = None
+    """For a reader outside the group (`Call.begins`): they know of nothing that began earlier. None: a member reads."""
 
 
 @frozen
@@ -103,3 +111,13 @@ class Share:
     what: Words
     """The head of its column: "Voted"."""
     counts: Mapping[str, int]
+
+
+@frozen
+class Power:
+    """A kind of entry in which somebody uses power over others. Reports say how often, and name nobody."""
+
+    words: Callable[[int], Words]
+    """"2 objections overruled"."""
+    undone_by: str = ""
+    """The kind of entry about the same thing that takes it back."""

@@ -19,6 +19,7 @@ from commands import (
     privacy,
     record,
     reminder,
+    report,
     rota,
 )
 from storage.session import Session
@@ -38,6 +39,7 @@ FEATURES: tuple[Feature[Session], ...] = (
     action.feature,
     reminder.feature,
     meeting.feature,
+    report.feature,
     record.feature,
     place.feature,
 )

@@ -9,12 +9,16 @@ from storage.db.base import KeptText, Model, moment, table
 from storage.db.prepared import Statement, insert_new
 from storage.db.query import row, rows, writes
 from storage.db.transaction import Transaction
+from storage.groups.tables import FACILITATES, SEAT, in_own_groups, is_in_own_group
 
 
 class Digest(Model):
     """`audience`: the group's channels, or its coordinators. `rule` is the rhythm (RFC 5545), counted from
     `starts_at`; empty for never, and then nothing is due. The newest one told what happened after `told_from`, until
-    `told_at`. `sent` counts those that had news."""
+    `told_at`. `sent` counts those that had news.
+
+    A third row is for the group's report, once somebody has set it up. There the time from `told_from` until `told_at`
+    has no report yet."""
 
     id: int = Field(default=None, primary_key=True)
     key: KeptText = Field(unique=True)
@@ -26,6 +30,10 @@ class Digest(Model):
     told_from: datetime = moment()
     told_at: datetime = moment()
     sent: int
+    receiver: KeptText = Field(default="", sa_column_kwargs={"server_default": ""})
+    """Of a report: the key of a group, or an e-mail address."""
+    questions: KeptText = Field(default="", sa_column_kwargs={"server_default": ""})
+    """Those of the receiver, one per line."""
 
 
 class DigestRow(Digest, table=True):
@@ -44,7 +52,7 @@ def add(
     before = at - datetime.resolution
     tx.write_new(
         _ADD, key=key, group_id=group_id, audience=audience, rule=rule, starts_at=at, due_at=due_at, told_from=before,
-        told_at=before, sent=0,
+        told_at=before, sent=0, receiver="", questions="",
     )  # fmt: skip
 
 
@@ -76,3 +84,26 @@ def told(digest_id: int, at: datetime, due_at: datetime | None) -> Statement:
 def count(digest_id: int) -> Statement:
     """One more had news."""
     return sa.update(DIGEST).where(DIGEST.c.id == digest_id).values(sent=DIGEST.c.sent + 1)
+
+
+@writes
+def set_receiver(digest_id: int, receiver: str, questions: str) -> Statement:
+    return sa.update(DIGEST).where(DIGEST.c.id == digest_id).values(receiver=receiver, questions=questions)
+
+
+@writes
+def owe(digest_id: int, since: datetime, until: datetime, due_at: datetime | None) -> Statement:
+    """A report is owed for the time between, if there is any. The next one is due at `due_at`."""
+    return sa.update(DIGEST).where(DIGEST.c.id == digest_id).values(told_from=since, told_at=until, due_at=due_at)
+
+
+_IS_OWED = DIGEST.c.audience == sa.literal("report"), DIGEST.c.told_from < DIGEST.c.told_at
+OWED = in_own_groups(DIGEST, *_IS_OWED)
+"""For `Overview.sought`."""
+
+
+@rows(Digest)
+def owed_reports(person_id: int) -> Statement:
+    """In all groups where the person facilitates."""
+    mine = sa.exists().where(SEAT.c.group_id == DIGEST.c.group_id, SEAT.c.person_id == person_id, FACILITATES)
+    return sa.select(DIGEST).where(is_in_own_group(DIGEST, person_id), *_IS_OWED, mine).order_by(DIGEST.c.id)

@@ -132,7 +132,7 @@ _FIRST: Final = (
     ("rota leave", "rota remove @"),
     ("rota swap", "swap"),
     ("rota leave back:yes", "rota join, rota add @"),
-    ("digest now", "weekly, this week, summary, report"),
+    ("digest now", "weekly, this week, summary"),
     ("digest schedule never", "digest stop, digest off, digest pause, digest never"),
     ("record show", "log, history"),
 )  # fmt: skip

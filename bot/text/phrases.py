@@ -99,3 +99,16 @@ def lines(first: Words, *more: Words) -> Words:
 def labelled(word: Words, text: Arg) -> Text:
     """What a line is about, in bold, and then the line: "**Review this decision:** Send the draft?"."""
     return Text("{word} {text}", word=Bold(word), text=text)
+
+
+def comments_received(n: int) -> Words:
+    """What the public said to a text."""
+    return Plural("{n} comment.", "{n} comments.", n=n) if n else Text("Nobody has commented.")
+
+
+def answers_given(answered: int, changing: int, waiting: int) -> Words:
+    """What a group did with the comments of the public. `changing`: so many answers change the text."""
+    text = Text("Answered: {n}.", n=answered)
+    if changing:
+        text = Text("{word} {text}", word=text, text=Text("Led to a change: {n}.", n=changing))
+    return Text("{word} {text}", word=text, text=Text("Still waiting: {n}.", n=waiting)) if waiting else text

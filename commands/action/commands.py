@@ -1,7 +1,7 @@
 """The commands about actions, as people type them."""
 
 from datetime import datetime
-from typing import Annotated
+from typing import Annotated, Protocol
 
 from bot.commands import (
     Begin,
@@ -30,6 +30,13 @@ _NOTE = 1000
 """Characters at most."""
 
 
+class Decided(Protocol):
+    """What an action knows of a decision."""
+
+    @property
+    def poll_key(self) -> str: ...
+
+
 class Add(Command):
     path = "action add"
     short = "action"
@@ -54,6 +61,12 @@ class Add(Command):
     due: Annotated[datetime | None, Moment(about=Text("by when"), label=Text("Due"), day=True)] = None
     line: Annotated[str, _line] = ""
     poll: Annotated[Poll | None, Record("poll", about=Text("the closed poll that it follows up"))] = None
+    decision: Annotated[
+        Decided | None, Record("decision", about=Text("the decision that it carries out, such as D-1.7"))
+    ] = None
+    part: Annotated[
+        str, Line(about=Text("the number of a part of that poll"), label=Text("Which part?"), most=20)
+    ] = ""
     meeting: Annotated[
         Meeting | None, Record("meeting", about=Text("the meeting that goes on behind it"), hidden=True)
     ] = None

@@ -15,7 +15,6 @@ feature = Feature[Session](
     commands=(
         Handler(commands.Schedule, handlers.schedule),
         Handler(commands.Now, handlers.now),
-        Handler(commands.Balance, handlers.balance),
         Handler(commands.Send, handlers.send),
     ),
     records=(Lookup("digest", handlers.find, lambda call, typed, suits: (), lambda digest: str(digest.key)),),

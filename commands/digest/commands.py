@@ -3,7 +3,7 @@
 from enum import StrEnum
 from typing import Annotated
 
-from bot.commands import Choice, Command, Menu, Parsed, Record, Right, Scope, Whole
+from bot.commands import Choice, Command, Line, Menu, Parsed, Record, Right, Scope, Whole
 from bot.moments.rhythm import Rhythm, read_rhythm
 from bot.moments.rules import Freq
 from bot.refusals import Misread
@@ -77,18 +77,8 @@ class Now(Command):
     window = True
     example = "/digest now"
 
+    period: Annotated[str, Line(about=Text("another time, such as 2027 or july to september"), most=100)] = ""
     page: Annotated[int, Whole(about=Text("further decisions and polls: 1, 2 …"), most=1000)] = 0
-
-
-class Balance(Command):
-    path = "digest balance"
-    title = Text("Balance")
-    about = Text("Compare how much each stakeholder group takes part")
-    right = Right.SEATED
-    reads = True
-    long = True
-    window = True
-    example = "/digest balance"
 
 
 class Send(Command):

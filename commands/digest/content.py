@@ -17,7 +17,7 @@ from storage import outbox
 from storage.groups import groups
 from storage.session import Session
 
-WEEK, QUARTER = timedelta(days=7), timedelta(days=91)
+WEEK = timedelta(days=7)
 MOST = 3
 """Decisions, polls and things that need care that are shown at once."""
 
@@ -132,19 +132,3 @@ def line_of(tx: Session, item: Item, channels: list[str]) -> Line:
     question = sentence(item.title)
     title: Arg = Link(question, card) if card else question
     return Line(Text("{title} {text}", title=title, text=item.text), item.buttons)
-
-
-def shares(
-    registry: Registry[Session], tx: Session, group: Group, at: datetime, length: timedelta
-) -> tuple[tuple[str, ...], tuple[Share, ...]]:
-    """The stakeholder groups that one can speak for, and how each thing was shared between them lately."""
-    context = ReportContext(
-        registry=registry, tx=tx, at=at, group=group, since=at - length, until=at, coordinates=False
-    )
-    all_shares = (
-        share
-        for feature in registry.features
-        if feature.overview.shares
-        for share in feature.overview.shares(context)
-    )
-    return tuple(each.name for each in groups.open_stakeholders(tx, group.id)), tuple(all_shares)

@@ -1,4 +1,4 @@
-"""What the weekly post, the digest and the balance look like."""
+"""What the weekly post and the digest look like."""
 
 from __future__ import annotations
 
@@ -13,9 +13,6 @@ from bot.text.phrases import labelled, lines
 from bot.text.seat_words import stakeholder_words
 from commands.digest.commands import Audience
 from commands.digest.content import Line, Lines, Week
-
-Shares = tuple[tuple[str, ...], tuple[Share, ...]]
-"""The stakeholder groups, and what is shared between them."""
 
 _DECIDED, _UNDECIDED = Text("Decided"), Text("Not decided")
 
@@ -82,7 +79,7 @@ def digest(
     often = _often(rhythm, usual=usual)
     turnout = week.turnout()
     small = Text("{turnout} {often}", turnout=turnout, often=often) if turnout else often
-    balance = button(Text("Balance"), "digest balance", week.group.id)
+    balance = button(Text("Balance"), "report balance", week.group.id)
     change = button(Text("Change digest"), "digest schedule", week.group.id)
     return (*blocks, Small(small), Buttons((balance, change)), _record(fingerprint))
 
@@ -115,42 +112,3 @@ def scheduled(to: Audience, every: Rhythm | None) -> Words:
     if for_channel:
         return Text("{changed} the weekly post comes {rhythm}.", changed=changed, rhythm=every.words())
     return Text("{changed} the digest comes {rhythm}.", changed=changed, rhythm=every.words())
-
-
-def balance(lately: Shares, quarter: Shares) -> tuple[Block, ...]:
-    """Who took part, by stakeholder group, in percent. There is one table, because Slack shows no second one."""
-    groups, shares = quarter
-    counted = [
-        (share, next((each for each in lately[1] if each.what == share.what), Share(share.what, {})))
-        for share in shares
-        if any(share.counts.values())
-    ]
-    if not counted:
-        none = Text("This compares stakeholder groups. Your group has none.")
-        if groups:
-            none = Text("Nobody has taken part in anything yet.")
-        return Heading(Text("Balance")), Paragraph(none)
-    title = Text("{title}", title=Bold(Text("Last 3 months")))
-    if any(_differs(*pair) for pair in counted):
-        title = Text("{title} (in brackets: last 7 days)", title=Bold(Text("Last 3 months")))
-    head = (Text("Stakeholder group"), *(share.what for share, _ in counted))
-    rows = tuple(
-        (stakeholder_words(group), *(_percents(*pair, group) for pair in counted)) for group in groups
-    )
-    return Heading(Text("Balance")), Paragraph(title), Table(head, rows)
-
-
-def _differs(share: Share, lately: Share) -> bool:
-    """Whether the last days tell something else, and anything at all."""
-    return any(lately.counts.values()) and lately.counts != share.counts
-
-
-def _percents(share: Share, lately: Share, group: str) -> Words:
-    if not _differs(share, lately):
-        return _percent(share, group)
-    return Text("{long} ({short})", long=_percent(share, group), short=_percent(lately, group))
-
-
-def _percent(share: Share, group: str) -> Words:
-    part = Fraction(100 * share.counts.get(group, 0), sum(share.counts.values()))
-    return Text("{percent} %", percent=int(part + Fraction(1, 2)))

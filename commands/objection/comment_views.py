@@ -11,7 +11,7 @@ from bot.blocks import Block, Button, Buttons, Paragraph
 from bot.commands import Need
 from bot.offers import form
 from bot.people import Group
-from bot.text import Bold, Link, Plural, Text, Words
+from bot.text import Bold, Link, Plural, Text, Words, verbatim
 from bot.text.phrases import labelled, lines, marked, said, who
 from commands.objection.commands import Kind, Opinion, Resolution, State
 from commands.objection.views import says
@@ -92,6 +92,32 @@ def more(group: Group, poll: Poll, page: int, *, is_page: bool) -> Block:
     query = urlencode({"poll": poll.short, "page": page})
     there = MessageRef(ChannelRef("web", "", group.address), f"comments?{query}")
     return Paragraph(Text("{link}", link=Link(Text("More comments"), there)))
+
+
+RESPONSES = Text("We asked, you said, we did")
+
+
+def to_responses(group: Group, poll: Poll, sheet: int = 1, *, is_page: bool) -> Block:
+    """Leads to the table of answers. On the web that is an address."""
+    label = Text("More comments") if sheet > 1 else RESPONSES
+    if not is_page:
+        return Buttons((poll_button(poll, label, "objection table", sheet=str(sheet)),))
+    query = urlencode({"poll": poll.short, **({"sheet": sheet} if sheet > 1 else {})})
+    return Paragraph(Text("{link}", link=Link(label, MessageRef(ChannelRef("web", "", group.address), f"answers?{query}"))))
+
+
+def response(comment: Objection) -> tuple[Words, Words, Words]:
+    """A row of that table: what was asked, what was said, and what was done."""
+    asked = verbatim(comment.question)
+    if comment.poll_part:
+        asked = Text("{number} {title}", number=comment.poll_part, title=comment.question)
+    done: Words = Text("No answer yet.")
+    if comment.state == State.HELD:
+        done = Text("The answer is shown when all comments have one.")
+    elif comment.answer_seq:
+        changes = comment.resolution == Resolution.CHANGES
+        done = labelled(Text("The text changes.") if changes else Text("The text stays."), said(comment.answer))
+    return asked, voiced(comment), done
 
 
 # What waits for somebody

@@ -87,6 +87,8 @@ def within(call: Call[Session], poll: Poll, *, from_outside: bool) -> RelatedDet
     more = views.more(call.group, poll, 2 if call.is_page else 1, is_page=call.is_page)
     blocks = (*title, *_shown(call, newest[:most]), *((more,) if len(newest) > most else ()))
     blocks = (*blocks, *views.how_many_hidden(comments.hidden(call.tx, poll.id)))
+    if poll.asks_everybody and (heard := comments.heard(call.tx, poll.id)).comments and heard.answered:
+        blocks = (views.to_responses(call.group, poll, is_page=call.is_page), *blocks)
     if from_outside:
         return RelatedDetails((views.way_to_comment(call.group, poll), *blocks))
     writes = passes(guards.may_comment_on, call, poll) and not call.is_public

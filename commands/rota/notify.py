@@ -104,7 +104,7 @@ def shares(context: ReportContext[Session]) -> Iterable[Share]:
     begun = [
         turn
         for turn in turns.ending_after(context.tx, context.group.id, context.since)
-        if turn.state in (State.RUNNING, State.OVER) and context.since < turn.starts_at <= context.at
+        if turn.state in (State.RUNNING, State.OVER) and context.since < turn.starts_at <= context.until
     ]
     stakeholders = (holder.stakeholder for turn in begun for holder in turn.holders)
     yield Share(Text("Had a turn"), Counter(filter(None, stakeholders)))

@@ -18,6 +18,7 @@ from commands.poll.results.declaring import (
 from commands.poll.results.outcome import outcome_of
 from commands.poll.rules import part_lists
 from commands.poll.rules.declared import meaning
+from commands.poll.rules.secrecy import how_many_joined
 from commands.poll.show import page_of
 from commands.poll.values import Outcome
 from commands.poll.views.outcomes import called, outcome_name
@@ -30,6 +31,7 @@ __all__ = [
     "called",
     "declarers",
     "evidence",
+    "how_many_joined",
     "leaves_outcome",
     "meaning",
     "meanings",

@@ -1,0 +1,335 @@
+"""Follow-up: facilitators say how far a decision is carried out, its actions speak for themselves, and somebody is
+asked each quarter."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from dataclasses import replace
+from datetime import datetime
+from typing import Any, Final
+
+from bot.blocks import Block, Button, Buttons
+from bot.boundary import Field, Form, Input, Reply, Suggestion
+from bot.commands import Need
+from bot.endings import changed_since, undo_step
+from bot.feature import ActionChanged, Call, passes
+from bot.parse.tokenizer import part_of, split_words
+from bot.people import Role, Stage
+from bot.record.chain import Canonical
+from bot.refusals import Refusal, malformed
+from bot.reports import Item, ReportContext
+from bot.text import Text, verbatim
+from bot.text.phrases import labelled
+from storage.db.base import ALWAYS
+from collections import Counter
+from commands.decision import progress_views as views
+from commands.decision.commands import Ask, Status
+from commands.decision.outcomes import must_be_in_force, poll_of
+from commands.decision.rules import FOLLOW_UP_EVERY
+from commands.decision.work import (
+    LABELS,
+    OTHERS,
+    WHICH_PARTS,
+    WHOLE,
+    History,
+    Progress,
+    Said,
+    Work,
+    read_states,
+)
+from commands.poll.api import results
+from commands.poll.api.results import Outcome, part_lists
+from storage import news, outbox, record
+from storage.groups import groups, people, seats
+from storage.polls import decisions, over, progress
+from storage.polls.decisions import Decision, DecisionState
+from storage.session import Session
+
+MOST_ASKED: Final = 5
+"""Questions in one inbox."""
+_LONGEST: Final = 200
+"""Words of a line without quotes among which states and parts are looked for."""
+
+
+def whole_of(tx: Session, decision: Decision) -> Decision | None:
+    """None while other parts wait for their outcome."""
+    return decisions.by_number(tx, decision.group_id, decision.number) if decision.part else decision
+
+
+def history_of(tx: Session, whole: Decision) -> History:
+    actions = {action.number: action for action in progress.actions(tx, whole.group_id, whole.poll_id)}
+    of_actions = progress.action_steps(tx, whole.group_id, whole.poll_id) if actions else []
+    steps = [*progress.updates(tx, whole.group_id, whole.short), *of_actions]
+    parts = decisions.of_parts(tx, whole.poll_id)
+    titles = dict(progress.part_titles(tx, whole.poll_id)) if parts else {}
+    # What is replaced as a whole keeps its history.
+    kept = {DecisionState.SUPERSEDED} if whole.state == DecisionState.SUPERSEDED else set()
+    adopted = {
+        each.part for each in parts or (whole,) if each.adopted and (each.is_in_force or each.state in kept)
+    }
+    in_order = [number for number in titles or (WHOLE,) if number in adopted]
+    return History(titles, in_order, sorted(steps, key=lambda step: step.seq), actions)
+
+
+def brief(tx: Session, decision: Decision, at: datetime) -> Text | None:
+    """For the end of its line in a list. None where nobody has followed it up, or it no longer counts."""
+    whole = whole_of(tx, decision)
+    if whole is None or not decision.is_in_force:
+        return None
+    return views.brief(_of_part(history_of(tx, whole), decision).progress(at))
+
+
+def _of_part(history: History, decision: Decision) -> History:
+    """Only this part, where the decision is one."""
+    if not decision.part:
+        return history
+    actions = {each.number: each for each in history.actions.values() if each.poll == decision.poll}
+    steps = [step for step in history.steps if isinstance(step, progress.Update) or step.number in actions]
+    adopted = [number for number in history.adopted if number == decision.part]
+    return replace(history, adopted=adopted, steps=steps, actions=actions)
+
+
+def shown(call: Call[Session], decision: Decision) -> tuple[Block, ...]:
+    """In the details of a decision, and on its page."""
+    whole = whole_of(call.tx, decision)
+    if whole is None:
+        return ()
+    history = _of_part(history_of(call.tx, whole), decision)
+    now = history.progress(call.at)
+    if not now.is_followed:
+        return ()
+    if not call.is_page or decision.part:
+        return (views.summary(history, now),)
+    return views.page(history, now, call.group.zone)
+
+
+def may_follow_up(call: Call[Session], decision: Decision) -> Decision:
+    """Returns its whole. Raises Refusal where there is nothing to carry out."""
+    must_be_in_force(call, decision)
+    whole = whole_of(call.tx, decision)
+    if whole is None:
+        raise Refusal(Text("Declare the outcome of all parts first."))
+    if not decision.adopted or not results.outcome_of(call.tx, poll_of(call.tx, decision)).adopted:
+        raise Refusal(Text("This was not adopted, so there is nothing to carry out."))
+    return whole
+
+
+def buttons(call: Call[Session], decision: Decision) -> tuple[Button, ...]:
+    """**Follow-up** for a facilitator, and **Add action** for each member."""
+    seat = call.seat_or_none
+    if seat is None or seat.acts_as.rank < Role.MEMBER.rank or not passes(may_follow_up, call, decision):
+        return ()
+    facilitates = seat.acts_as.rank >= Role.FACILITATOR.rank
+    return *((views.follow_up(decision),) if facilitates else ()), views.add_action(decision)
+
+
+# A facilitator says how far it is
+
+
+def status(call: Call[Session], command: Status) -> Reply:
+    whole = may_follow_up(call, command.decision)
+    history = history_of(call.tx, whole)
+    said, note = command.state, command.note
+    if history.titles and not command.decision.part:
+        said, note = _with_loose_numbers(call, said, note)
+    before = history.progress(call.at)
+    states = _states_by_part(command.decision, history, before, said)
+    seq = _write(call, whole, states, note)
+    was = {number: before.parts[number].state for number in states}
+    undo = undo_step(call, Status, decision=whole.key, seq=seq, was=was) if states else ()
+    now = _plan(call, whole)
+    offered = Buttons((*undo, *buttons(call, whole)))
+    return Reply((*views.saved(whole, history, now, note, is_new=bool(states)), offered))
+
+
+def _with_loose_numbers(call: Call[Session], said: Said, note: str) -> tuple[Said, str]:
+    """In `done 16, 17 by the board` the numbers are no note. Raises Refusal where they cannot be read: else all parts
+    would be done."""
+    line, words = call.request.line, note.split(" ")
+    is_quoted = any(word.value == note for word in split_words(line) if word.quoted or word.name)
+    if not line or is_quoted or not (note[:1].isdigit() or note[:1] in ("=", "|", ",")):
+        return said, note
+    first = call.request.given.get("state") or " | ".join(f"{state} {which}" for state, which in said)
+    for end in range(min(len(words), _LONGEST), 0, -1):
+        rest = " ".join(words[end:])
+        try:
+            return read_states(" ".join((first, *words[:end]))), rest
+        except ValueError:
+            continue
+    raise malformed("state", WHICH_PARTS)
+
+
+def _states_by_part(decision: Decision, history: History, before: Progress, said: Said) -> dict[str, Work]:
+    """What is said of each part. "Others" are those that are still open: no update takes back what is done, unless it
+    names it. Raises Refusal."""
+    states: dict[str, Work] = {}
+    known = [decision.part] if decision.part else [*history.titles]
+    for state, which in (each for each in said if each[1] not in ("", OTHERS)):
+        try:
+            numbers = part_lists.read_numbers(which, known)
+        except part_lists.UnknownPart as unknown:
+            raise malformed("state", Text("There is no part {part} here.", part=unknown.args[0])) from None
+        adopted = [number for number in numbers if number in before.parts]
+        if not adopted:
+            raise malformed("state", Text("Part {part} was not adopted.", part=numbers[0]))
+        if twice := [number for number in adopted if number in states]:
+            raise malformed("state", Text("You name part {part} twice.", part=twice[0]))
+        states |= dict.fromkeys(adopted, state)
+    for state, _ in (each for each in said if each[1] in ("", OTHERS)):
+        others = [
+            number for number, part in before.parts.items() if part.state.is_open and number not in states
+        ]
+        if decision.part:
+            others = [decision.part]
+        states = dict.fromkeys(others or ([] if states else before.parts), state) | states
+    return states
+
+
+def _write(call: Call[Session], whole: Decision, states: Mapping[str, Work], note: str) -> int:
+    by_state = {state.value: [each for each in states if states[each] is state] for state in Work}
+    facts: dict[str, Canonical] = {}
+    if WHOLE in states:
+        facts["state"] = states[WHOLE].value
+    elif states:
+        facts["parts"] = {state: list(numbers) for state, numbers in by_state.items() if numbers}
+    return record.note(call, progress.UPDATED, whole, facts, note=note)
+
+
+def take_back(call: Call[Session], before: Mapping[str, Any]) -> Reply:
+    """**Undo**."""
+    whole = decisions.by_key(call.tx, before["decision"])
+    assert whole is not None, "a decision is never deleted"
+    history = history_of(call.tx, whole)
+    if not whole.is_in_force or history.steps[-1].seq != before["seq"]:
+        raise changed_since()
+    _write(call, whole, {number: Work(state) for number, state in before["was"].items()}, "")
+    return Reply((views.summary(history, _plan(call, whole)), Buttons(buttons(call, whole))))
+
+
+def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
+    """A field for each state, where the decision has parts. People write only what has changed."""
+    decision: Decision | None = known.get("decision")
+    state = next((field for field in form.fields if field.name == "state"), None)
+    if decision is None or state is None:
+        return form
+    history = history_of(call.tx, may_follow_up(call, decision))
+    form = replace(form, kept=tuple({**dict(form.kept), "decision": decision.short}.items()))
+    others = tuple(field for field in form.fields if field.name == "note")
+    if decision.part or not history.titles:
+        choices = tuple(Suggestion(each.value, label) for each, label in LABELS.items())
+        value = next((each.value for each, _ in known.get("state", ())), "")
+        asked = replace(state, input=Input.MENU, choices=choices, value=value, hint=None)
+        return replace(form, question=verbatim(decision.question), fields=(asked, *others))
+    typed = dict(item.strip().partition("=")[::2] for item in state.value.split("|"))
+    fields = (
+        Field(
+            f"state {each}=",
+            LABELS[each],
+            value=typed.get(each, ""),
+            hint=None if place else Text("Numbers, such as 2, 5, 12 to 15."),
+            fault=None if place else state.fault,
+            most=400,
+        )
+        for place, each in enumerate((Work.DONE, Work.UNDER_WAY, Work.PASSED_ON, Work.STOPPED))
+    )
+    question = views.by_state(history, history.progress(call.at))
+    return replace(form, question=question, fields=(*fields, *others), faults=())
+
+
+# Somebody is asked
+
+
+def action_changed(call: Call[Session], event: ActionChanged) -> None:
+    whole = decisions.of_poll_number(call.tx, event.group_id, part_of(event.poll, "p")[0])
+    if whole is not None:
+        _plan(call, whole, is_answered=False)
+
+
+def _plan(call: Call[Session], whole: Decision, *, is_answered: bool = True) -> Progress:
+    """Facilitators are asked at once where the last action of a part is done, and else a quarter after their last
+    word."""
+    call.tx.flush()  # The newest entry counts.
+    history = history_of(call.tx, whole)
+    now = history.progress(call.at)
+    due_at = (now.updated_at or whole.decided_at) + FOLLOW_UP_EVERY
+    outbox.cancel_timers(call.tx, Ask.path, whole.key)
+    if not now.is_open or not whole.is_in_force or not (history.titles or now.is_followed):
+        progress.ask(call.tx, whole.id, None)
+        return now
+    if any(part.may_be_done for part in now.parts.values()):
+        _ask(call, whole, again=False)
+    elif is_answered or due_at > call.at:
+        progress.ask(call.tx, whole.id, None)
+    outbox.add_timer(call.tx, Ask.path, whole.key, due_at if due_at > call.at else call.at + FOLLOW_UP_EVERY)
+    return now
+
+
+def ask(call: Call[Session], command: Ask) -> Reply:
+    """A quarter has passed without a word."""
+    whole = command.decision
+    is_closed = people.group_of(call.tx, whole.group_id).stage is Stage.CLOSED
+    if not is_closed and whole.is_in_force and history_of(call.tx, whole).progress(call.at).is_open:
+        _ask(call, whole, again=True)
+        outbox.add_timer(call.tx, Ask.path, whole.key, call.at + FOLLOW_UP_EVERY)
+    return Reply(())
+
+
+def _ask(call: Call[Session], whole: Decision, *, again: bool) -> None:
+    progress.ask(call.tx, whole.id, call.at)
+    for seat in seats.facilitators(call.tx, whole.group_id):
+        if again:
+            news.tell_again(call.tx, seat.person_id, whole.key)
+        news.note(call.tx, seat.person_id, call.at)
+
+
+def questions(call: Call[Session]) -> Iterable[Need]:
+    """For the inbox of facilitators."""
+    if call.person.id is None:
+        return
+    for whole in progress.to_follow_up(call.tx, call.person.id, MOST_ASKED):
+        history = history_of(call.tx, whole)
+        now = history.progress(call.at)
+        if whole.is_in_force and now.is_open:
+            yield views.question(
+                whole, history, now, groups.elsewhere(call.tx, call.group_or_none, whole.group_id)
+            )
+
+
+# For reports
+
+
+def _in_period(context: ReportContext[Session]) -> Iterable[tuple[Decision, Outcome, Progress]]:
+    """The decisions of that time, and earlier ones that were open or changed in it. Each as far as it was at its end."""
+    tx, public = context.tx, context.begins is not None
+    for row in over.decided_between(tx, context.group.id, context.since, context.until, context.begins or ALWAYS):
+        assert row.decision is not None
+        history = history_of(tx, row.decision)
+        then = history.progress(context.until)
+        fell = row.decision.changed_at if not row.decision.is_in_force else None
+        has_changed = any(context.since < step.at <= context.until for step in history.steps)
+        is_worked_on = then.is_followed and (has_changed or (then.is_open and (not fell or fell > context.until)))
+        if row.decision.decided_at > context.since or is_worked_on:
+            yield row.decision, results.outcome_of(tx, row, public=public), then
+
+
+def carried_out(context: ReportContext[Session]) -> Iterable[Item]:
+    for decision, outcome, then in _in_period(context):
+        how_far = views.brief(then)
+        text = Text("{word} {text}", word=outcome.brief, text=how_far) if how_far else outcome.brief
+        yield Item(decision.decided_at, text, title=decision.question, about=decision.short)
+
+
+def summary(context: ReportContext[Session]) -> Iterable[Item]:
+    """What was set aside on appeal is no decision any more."""
+    every = [each for each in _in_period(context) if each[1].adopted is not None]
+    new = [each for each in every if each[0].decided_at > context.since]
+    declined = sum(decision.is_in_force and not outcome.adopted for decision, outcome, _ in new)
+    replaced = sum(not decision.is_in_force for decision, _, _ in new)
+    in_force = [then for _, outcome, then in new if outcome.adopted]
+    yield Item(context.since, views.decided(len(new), in_force, declined, replaced))
+    if earlier := [then for decision, _, then in every if decision.decided_at <= context.since]:
+        yield Item(context.since, labelled(Text("Earlier decisions:"), views.of_several(earlier)))
+    if parts := [then for _, outcome, then in every if len(then.parts) > 1 and then.is_followed]:
+        states = Counter(part.state for then in parts for part in then.parts.values())
+        late = sum(len({number for number, _ in then.late}) for then in parts)
+        yield Item(context.since, labelled(Text("Their parts:"), views.counted(states, late)))

@@ -1,0 +1,116 @@
+"""Counts what happened in a period. Nobody writes these numbers, and members, the public and a receiver read them from
+this one place."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterable
+from datetime import datetime
+
+from bot.feature import Registry
+from bot.people import Group
+from bot.reports import Item, ReportContext, Section, Share
+from bot.text import Words
+from commands.poll.api import results
+from commands.report import views
+from commands.report.periods import Period
+from commands.report.views import Heard, Turnout
+from storage import record, reports
+from storage.actions import Action
+from storage.db.base import ALWAYS
+from storage.polls import comments, over
+from storage.session import Session
+
+Context = ReportContext[Session]
+
+
+def context_of(
+    registry: Registry[Session], tx: Session, group: Group, period: Period, at: datetime, begins: datetime | None
+) -> Context:
+    """Its last moment is `at` at the latest. `begins`: for a reader outside the group."""
+    since, until = (each - datetime.resolution for each in (period.begins(group.zone), period.ends(group.zone)))
+    return ReportContext(
+        registry=registry, tx=tx, at=at, group=group, since=since, until=min(until, at), coordinates=False, begins=begins
+    )  # fmt: skip
+
+
+def _span(context: Context) -> tuple[Session, int, datetime, datetime, datetime]:
+    return context.tx, context.group.id, context.since, context.until, context.begins or ALWAYS
+
+
+def items(context: Context, section: Section) -> list[Item]:
+    """What all features tell, in their order."""
+    tellers = (feature.overview.lines.get(section) for feature in context.registry.features)
+    return [item for tell in tellers if tell for item in tell(context)]
+
+
+def summary(context: Context) -> list[Words]:
+    """The numbers, a line for each subject. It names no person and no question."""
+    numbers = (
+        views.voted(_turnout(context)),
+        views.objections(reports.objections(*_span(context))),
+        views.comments(consultations(context)),
+        views.meetings(reports.meetings(*_span(context))),
+        views.members(reports.members(context.tx, context.group.id, context.until)),
+        views.powers([*_powers(context)]),
+    )
+    return [*(item.text for item in items(context, Section.SUMMARY)), *filter(None, numbers)]
+
+
+def _turnout(context: Context) -> list[Turnout]:
+    """By stakeholder group, in the polls that closed. Outside the group, small ones are counted together: their number
+    would tell how often one person voted."""
+    voted, could, people = Counter[str](), Counter[str](), Counter[str]()
+    for row in over.closed_between(*_span(context)):
+        result = results.outcome_of(context.tx, row, public=context.begins is not None).result
+        for line in (result.lines or (result.overall,)) if result else ():
+            name = line.stakeholder or ""
+            voted[name] += line.voted
+            could[name] += line.seats
+            people[name] = min(people[name] or line.seats, line.seats or people[name])
+    names = [name for name in could if could[name]]
+    together = [name for name in names if not name]
+    if context.begins is not None:
+        by_size = sorted(names, key=people.__getitem__)
+        together += by_size[: results.how_many_joined([people[name] for name in by_size])]
+    alone = [Turnout(name, voted[name], could[name]) for name in names if name not in together]
+    others = Turnout("", sum(voted[name] for name in {*together}), sum(could[name] for name in {*together}))
+    return [*alone, others] if together else alone
+
+
+def _powers(context: Context) -> Iterable[Words]:
+    """What was taken back in the same period does not count."""
+    powers = {kind: power for feature in context.registry.features for kind, power in feature.powers.items()}
+    hidden = record.hidden(context.tx, context.group.id, context.begins) if context.begins else set[str]()
+    used: list[tuple[str, str]] = []
+    since = max(context.since, context.begins or ALWAYS)
+    for kind, subject in reports.deeds(context.tx, context.group.id, since, context.until):
+        if kind in powers and (subject not in hidden or subject.startswith("#")):
+            used.append((kind, subject))
+        elif undone := [each for each in used if each[1] == subject and powers[each[0]].undone_by == kind]:
+            used.remove(undone[-1])
+    often = Counter(kind for kind, _ in used)
+    return (power.words(often[kind]) for kind, power in powers.items() if often[kind])
+
+
+def consultations(context: Context) -> list[Heard]:
+    """Their comments and answers as they are now: answers often come after the end of a period."""
+    tx = context.tx
+    return [
+        Heard(f"P-{each.number}", each.question, comments.heard(tx, each.id), comments.changing(tx, each.id))
+        for each in reports.consultations(*_span(context))
+    ]
+
+
+def by_label(context: Context) -> list[list[Action]]:
+    """The actions of each label. Capitals and accents do not matter."""
+    found: dict[str, list[Action]] = {}
+    for action in reports.labelled_actions(*_span(context)):
+        found.setdefault(action.line_folded, []).append(action)
+    return [found[label] for label in sorted(found, key=lambda label: (len(label.split()[0]) if label[1:2].isdigit() else 0, label))]
+
+
+def shares(context: Context) -> list[Share]:
+    """How each thing was shared between the stakeholder groups. Only members read that."""
+    tellers = (feature.overview.shares for feature in context.registry.features)
+    return [share for tell in tellers if tell for share in tell(context) if any(share.counts.values())]

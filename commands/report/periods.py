@@ -1,0 +1,123 @@
+"""The time that a report is about: whole days, as people type them and as they read them.
+
+Dates elsewhere look ahead. Here "july" is the last July that has begun.
+"""
+
+from __future__ import annotations
+
+import re
+from datetime import date, datetime, time, timedelta
+from typing import Final
+
+from bot.frozen import frozen
+from bot.moments.descriptions import MONTHS as MONTH_NAMES
+from bot.moments.tokens import MONTH, MONTHS, fold, terms
+from bot.moments.zones import local, rules_of
+from bot.refusals import Misread
+from bot.text import Day, Text, Words
+from bot.text.vocabulary import known, pattern
+
+_DAY: Final = timedelta(days=1)
+_LENGTHS: Final = {"month": 1, "quarter": 3, "semester": 6, "year": 12}
+"""In months."""
+_YEAR: Final = r"(?P<year>(?:19[7-9]|2\d\d)\d)"
+_NAMED: Final = rf"(?:#?(?P<day>\d\d?) )?(?P<month>{MONTH})(?: #?(?P<after>\d\d?))?|q(?P<quarter>[1-4])|#(?P<half>[12]) semester"
+_TO: Final = r"\.\.|[–—到至]| - |\s(?:{to}|{until}|{through}|{and}|à|au|a|al|ate|até|по)\s|(?<=[^\W\d_]{3})-(?=[^\W\d_])|(?<=\d{4})-(?=\d{4}$)|(?<=q\d)-(?=q)"
+
+
+@frozen
+class Period:
+    first: date
+    last: date
+
+    @classmethod
+    def of_months(cls, day: date, months: int, back: int = 0) -> Period:
+        """The month, quarter or year in which a day lies, or one so far `back` from it."""
+        start = ((day.year * 12 + day.month - 1) // months - back) * months
+        return cls(_first_of(start), _first_of(start + months) - _DAY)
+
+    def begins(self, zone: str) -> datetime:
+        return local(datetime.combine(self.first, time()), zone)
+
+    def ends(self, zone: str) -> datetime:
+        """The first moment after it."""
+        return local(datetime.combine(self.last + _DAY, time()), zone)
+
+    def __str__(self) -> str:
+        """For buttons, addresses and the record: 2027, 2027-q3, 2027-07, or 2027-07-01..2027-08-15."""
+        first = self.first
+        short = {12: f"{first.year}", 3: f"{first.year}-q{(first.month + 2) // 3}", 1: f"{first:%Y-%m}"}
+        whole = (name for months, name in short.items() if self == Period.of_months(first, months))
+        return next(whole, f"{first}..{self.last}")
+
+    def words(self, zone: str) -> Words:
+        """ "2027", "July to September 2027"."""
+        first, last = self.first, self.last
+        if self == Period.of_months(first, 12):
+            return Text("{year}", year=str(first.year))
+        if first.day > 1 or (last + _DAY).day > 1:
+            return Text("{first} to {last}", first=Day(self.begins(zone), zone), last=Day(self.ends(zone) - datetime.resolution, zone))
+        begin, end = (Text("{month} {year}", month=MONTH_NAMES[each.month - 1], year=str(each.year)) for each in (first, last))
+        if begin == end:
+            return end
+        return Text("{first} to {last}", first=MONTH_NAMES[first.month - 1] if first.year == last.year else begin, last=end)
+
+
+def _first_of(month: int) -> date:
+    return date(month // 12, month % 12 + 1, 1)
+
+
+def day_of(at: datetime, zone: str) -> date:
+    return at.astimezone(rules_of(zone)).date()
+
+
+def read_period(typed: str, today: date) -> Period:
+    """`2027`, `q3`, `last quarter`, `july to september`, `1 july 2026 to 15 august 2027`. Raises Misread."""
+    plain = pattern(r"^(?:{from}|{of}|{between}|{for}|{in}|{since})\s+").sub("", typed.strip())
+    ends = [end.strip() for end in pattern(_TO).split(plain)]
+    try:
+        if len(ends) != 2:
+            whole = _read_one(plain, today)
+            return Period(whole.first, today) if pattern(r"{since}\s").match(typed) and whole.first <= today else whole
+        if re.search(r"\d{4}", ends[1]):  # `july to september 2026`
+            last = _read_one(ends[1], today)
+            first = _read_one(ends[0], last.last)
+        else:
+            first = _read_one(ends[0], today)
+            last = _read_one(ends[1], _first_of(first.first.year * 12 + first.first.month + 11) - _DAY)
+    except ValueError:
+        example = Text("I do not understand “{typed}”. Try 2027, last quarter, or july to september.", typed=typed)
+        raise Misread(example) from None
+    if last.last < first.first:
+        raise Misread(Text("This time ends before it begins."))
+    return Period(first.first, last.last)
+
+
+def _read_one(typed: str, today: date) -> Period:
+    """Without a year, the last one that has begun by `today`. Raises ValueError."""
+    if iso := re.fullmatch(rf"(?i){_YEAR}(?:[-/ ]?q(?P<quarter>[1-4])|-(?P<month>\d\d?)(?:-(?P<day>\d\d?))?)?", typed):
+        return _in_year(int(iso["year"]), iso["quarter"], "", int(iso["month"]) if iso["month"] else None, iso["day"])
+    for language in known():
+        for phrase in terms(fold(typed), language):
+            phrase = re.sub(r"\b(?:the|of) ", "", phrase)
+            if near := re.fullmatch(r"(this|last|next) (\d\d? )?(month|quarter|semester|year)", phrase):
+                back, length = ("next", "this", "last").index(near[1]) - 1, _LENGTHS[near[3]]
+                first = Period.of_months(today, length, back * max(int(near[2] or 1), 1))
+                last = Period.of_months(today, length, back)
+                return Period(min(first.first, last.first), max(first.last, last.last))
+            if phrase == "today":
+                return Period(today, today)
+            if named := re.fullmatch(rf"(?:{_NAMED})(?: {_YEAR})?", phrase):
+                month = MONTHS.index(named["month"]) + 1 if named["month"] else None
+                given = named["quarter"], named["half"], month, named["day"] or named["after"]
+                period = _in_year(int(named["year"] or today.year), *given)
+                return period if named["year"] or period.first <= today else _in_year(today.year - 1, *given)
+    raise ValueError(typed)
+
+
+def _in_year(year: int, quarter: str, half: str, month: int | None, day: str) -> Period:
+    if month is None:
+        months = 3 if quarter else 6 if half else 12
+        return Period.of_months(date(year, int(quarter or half or 1) * months, 1), months)
+    first = date(year, month, int(day or 1))
+    return Period(first, first) if day else Period.of_months(first, 1)

@@ -1,0 +1,168 @@
+"""A report is read: in a chat, on its page, and as text to copy."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterable
+from datetime import datetime, timedelta
+from typing import Final
+
+from bot.blocks import Block, Button, Buttons, Heading, Paragraph, Quote, Small, button
+from bot.boundary import Reply
+from bot.feature import Call
+from bot.parse.spec import spec_of
+from bot.refusals import Misread, malformed, not_found
+from bot.reports import Item, ReportContext, Section
+from bot.rights import can_use
+from bot.text import Date, Day, Text, Words
+from bot.text.phrases import lines, sentence
+from commands.report import content, views
+from commands.report.commands import Balance, Show, Write
+from commands.report.periods import Period, day_of, read_period
+from commands.report.views import Written
+from storage import reports
+from storage.actions import Action
+from storage.db.base import ALWAYS
+from storage.groups import groups, seats
+from storage.session import Session
+
+LATELY: Final = timedelta(days=91)
+"""Of so long the balance tells, unless somebody names a time."""
+FRESH: Final = timedelta(days=31)
+"""So long the pinned card leads to a report."""
+MOST_WRITTEN: Final = 200
+"""Reports among which those of a period are looked for."""
+
+
+def period_of(call: Call[Session], typed: str) -> Period:
+    """Raises Refusal where there is nothing to report: it has not begun, or the reader knows of no group then."""
+    zone = call.group.zone
+    try:
+        period = read_period(typed, day_of(call.at, zone))
+    except Misread as misread:
+        raise malformed("period", misread.text) from None
+    if period.begins(zone) > call.at:
+        raise malformed("period", Text("{period} has not begun.", period=period.words(zone)))
+    if period.ends(zone) <= call.begins:
+        raise not_found(Text("There is no such page."))
+    if period.ends(zone) <= (began := groups.profile(call.tx, call.group.id).created_at):
+        raise malformed("period", Text("This group began on {day}. Choose a later time.", day=Date(began)))
+    return period
+
+
+def written(tx: Session, group_id: int, sent: reports.Sent) -> Written:
+    period = read_period(json.loads(sent.body)["facts"]["period"], sent.at.date())
+    seat = seats.last_of(tx, group_id, sent.by)
+    return Written(period, sent.at, seat.name if seat else "", json.loads(sent.answers or "[]"))
+
+
+def show(call: Call[Session], command: Show) -> Reply:
+    tx, group = call.tx, call.group
+    period = period_of(call, command.period or str(day_of(call.at, group.zone).year))
+    # The text is copied for people outside.
+    begins = call.begins if call.is_outside else ALWAYS if command.plain else None
+    context = content.context_of(call.registry, tx, group, period, call.at, begins)
+    every = [written(tx, group.id, each) for each in reports.sent(tx, group.id, call.begins, MOST_WRITTEN)]
+    own = next((each for each in every if each.period == period), None)
+    numbers = Paragraph(lines(*content.summary(context)))
+    by_label, notes = content.by_label(context), [*_notes(call, period, own)]
+    answers = tuple(views.answers(own)) if own else ()
+    if command.plain:
+        told = (numbers, *answers, *views.labels(by_label, context.until, len(by_label)))
+        texts = [block.text for block in told if isinstance(block, Paragraph)]
+        return Reply((Quote(lines(views.title(group, period), *texts, *_listed(context), *notes), copied=True),))
+    blocks: list[Block] = [Heading(views.title(group, period)), numbers, *answers]
+    if call.is_page:
+        blocks += _chapters(call, context, by_label)
+    else:
+        blocks += views.labels(by_label, context.until)
+    blocks.append(Buttons(tuple(_buttons(call, period))))
+    if others := _others(call, period, every) if call.is_page or not command.period else ():
+        blocks += Heading(Text("Other reports")), Buttons(others)
+    return Reply((*blocks, *((Small(lines(*notes)),) if notes else ())))
+
+
+def _notes(call: Call[Session], period: Period, own: Written | None) -> Iterable[Words]:
+    zone = call.group.zone
+    if own is not None:
+        yield views.sent_by(own, zone)
+    if period.ends(zone) > call.at:
+        yield Text("This time is not over. The numbers are those of {day}.", day=Day(call.at, zone))
+    began = groups.profile(call.tx, call.group.id).created_at
+    if call.begins > max(period.begins(zone), began):
+        yield Text("This counts only what began since {day}.", day=Day(call.begins, zone))
+
+
+def _listed(context: ReportContext[Session]) -> Iterable[Words]:
+    """Each decision and each consultation in one line."""
+    for each in content.items(context, Section.CARRIED_OUT):
+        yield Text("{id} {question} {result}", id=each.about, question=sentence(each.title), result=each.text)
+    for heard in content.consultations(context):
+        result = views.said_and_done(heard)
+        yield Text("{id} {question} {result}", id=heard.short, question=sentence(heard.question), result=result)
+
+
+def _chapters(call: Call[Session], context: ReportContext[Session], by_label: list[list[Action]]) -> Iterable[Block]:
+    yield from views.decisions(content.items(context, Section.CARRIED_OUT), context.since)
+    yield from views.responses(call.group, content.consultations(context))
+    yield from views.labels(by_label, context.until, len(by_label))
+    yield from views.actions(by_label, context.until)
+    if not call.is_outside and (shares := content.shares(context)):
+        yield from (Heading(Text("Balance")), views.balance(_stakeholders(call), shares))
+
+
+def _buttons(call: Call[Session], period: Period) -> Iterable[Button]:
+    group_id, named = call.group.id, str(period)
+    yield button(Text("All decisions"), "decision list", group_id)
+    yield button(Text("Copy as text"), Show.path, group_id, period=named, plain="yes")
+    if not call.is_page and can_use(call, spec_of(Balance)):
+        yield button(Text("Balance"), Balance.path, group_id, period=named)
+    if call.seat_or_none is not None and can_use(call, spec_of(Write)):
+        yield button(Text("Write report"), Write.path, group_id, period=named)
+
+
+def _others(call: Call[Session], period: Period, every: list[Written]) -> tuple[Button, ...]:
+    """This year and quarter, the ones before, and what people wrote. A page has room for more of these."""
+    group = call.group
+    today, began = day_of(call.at, group.zone), max(call.begins, groups.profile(call.tx, group.id).created_at)
+    usual = (Period.of_months(today, months, back) for months in (3, 12) for back in (0, 1))
+    periods = dict.fromkeys((*usual, *(each.period for each in every)))
+    known = [each for each in periods if each != period and each.ends(group.zone) > began]
+    return tuple(views.read(group, each) for each in known[: 40 if call.is_page else 5])
+
+
+def _stakeholders(call: Call[Session]) -> list[str]:
+    return [each.name for each in groups.open_stakeholders(call.tx, call.group.id)]
+
+
+def balance(call: Call[Session], command: Balance) -> Reply:
+    """One part of the report."""
+    group = call.group
+    period, title = Period(day_of(call.at - LATELY, group.zone), day_of(call.at, group.zone)), Text("Last 3 months")
+    if command.period:
+        period = period_of(call, command.period)
+        title = Text("{title}", title=period.words(group.zone))
+    shares = content.shares(content.context_of(call.registry, call.tx, group, period, call.at, None))
+    whole = Buttons((views.read(group, period, Text("Whole report")),))
+    return Reply((Heading(Text("Balance")), Paragraph(title), views.balance(_stakeholders(call), shares), whole))
+
+
+def to_read(context: ReportContext[Session]) -> Iterable[Item]:
+    """The newest report for a month: one that somebody wrote, or in January that of the last year."""
+    tx, group = context.tx, context.group
+    year = Period.of_months(day_of(context.at, group.zone), 12, back=1)
+    ended = year.ends(group.zone)
+    if sent := reports.sent(tx, group.id, context.at - FRESH, 1):
+        report = written(tx, group.id, sent[0])
+        yield Item(report.at, report.period.words(group.zone), (views.read(group, report.period, Text("Read report")),))
+        if report.period == year:
+            return
+    if context.at < ended + FRESH and groups.profile(tx, group.id).created_at < ended:
+        label = Text("Read {year}", year=str(year.first.year))
+        yield Item(ended, year.words(group.zone), (views.read(group, year, label),))
+
+
+def on_group_page(call: Call[Session]) -> Iterable[Block]:
+    """The way to the report of this year, which leads to all others."""
+    year = Period.of_months(day_of(call.at, call.group.zone), 12)
+    yield Buttons((views.read(call.group, year, Text("Report for {year}", year=str(year.first.year))),))
