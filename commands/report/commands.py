@@ -3,7 +3,7 @@
 from enum import StrEnum
 from typing import Annotated
 
-from bot.commands import Choice, Command, Flag, Line, Lines, Menu, Record, Right, Scope
+from bot.commands import A_YEAR, Choice, Command, Flag, Line, Lines, Menu, Record, Right, Scope
 from bot.text import Text
 from storage.digests import Digest
 
@@ -23,7 +23,7 @@ class Show(Command):
     reads = True
     long = True
     window = True
-    pages = ("report", "2000")
+    pages = ("report", A_YEAR)
     example = '/report show "this quarter"'
 
     period: Annotated[str, _PERIOD] = ""

@@ -87,7 +87,7 @@ def _notes(call: Call[Session], period: Period, own: Written | None) -> Iterable
     if own is not None:
         yield views.sent_by(own, zone)
     if period.ends(zone) > call.at:
-        yield Text("This time is not over. The numbers are those of {day}.", day=Day(call.at, zone))
+        yield views.not_over(call.at, zone)
     began = groups.profile(call.tx, call.group.id).created_at
     if call.begins > max(period.begins(zone), began):
         yield Text("This counts only what began since {day}.", day=Day(call.begins, zone))

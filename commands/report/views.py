@@ -9,13 +9,14 @@ from functools import reduce
 from typing import Final, NamedTuple
 
 from bot.addresses import ChannelRef, MessageRef
-from bot.blocks import Block, Button, Entry, Heading, Paragraph, Table, button
+from bot.blocks import Block, Button, Entry, Heading, Paragraph, State, Table, button
 from bot.frozen import frozen
 from bot.people import Group
 from bot.reports import Item, Share
 from bot.text import Bold, Day, Link, Plural, Text, Usual, Words, verbatim
 from bot.text.phrases import answers_given, comments_received, labelled, lines, said, who
 from bot.text.seat_words import stakeholder_words
+from commands.report.commands import Every
 from commands.report.periods import Period
 from storage.actions import Action
 from storage.polls.comments import Heard as Comments
@@ -152,6 +153,33 @@ def answers(written: Written) -> Iterable[Block]:
 
 def sent_by(written: Written, zone: str) -> Words:
     return Text("Sent by {name} on {day}.", name=who(written.name), day=Day(written.at, zone))
+
+
+def not_over(at: datetime, zone: str) -> Words:
+    return Text("This time is not over. The numbers are those of {day}.", day=Day(at, zone))
+
+
+# To who sets it up, or writes it
+
+
+def goes_to(receiver: str, *, is_public: bool) -> Words:
+    text = Text("The numbers are added. Members read it.")
+    if receiver:
+        text = Text("The numbers are added. Members and {receiver} read it.", receiver=receiver)
+    return Text("{word} {text}", word=text, text=Text("It is on your public page, too.")) if is_public else text
+
+
+def scheduled(
+    every: Every, due_at: datetime | None, zone: str, receiver: str, questions: Sequence[str]
+) -> tuple[Block, ...]:
+    if due_at is None:
+        text = Text("Nobody is asked for a report.")
+    elif every is Every.YEAR:
+        text = Text("A report each year. The next one is due on {day}.", day=Day(due_at, zone))
+    else:
+        text = Text("A report every 3 months. The next one is due on {day}.", day=Day(due_at, zone))
+    more = [*((labelled(Text("Receiver:"), receiver),) if receiver else ()), *map(verbatim, questions)]
+    return State(Text("Saved:"), text), *((Paragraph(lines(*more)),) if more else ())
 
 
 # Only on its page
