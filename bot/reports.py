@@ -42,7 +42,7 @@ class Section(StrEnum):
     SUMMARY = "summary"
     """For the report on the time from `since` until `until`: its numbers, in one line each."""
     CARRIED_OUT = "carried out"
-    """For the same: each decision of that time, and earlier ones that were worked on, with how far it was at its end."""
+    """For the same: each decision of that time, and earlier ones still worked on, as far as it was at its end."""
     REPORTS = "reports"
     """The report to read now, for the pinned card and the weekly post. Its button opens it."""
 

@@ -94,7 +94,11 @@ def set_receiver(digest_id: int, receiver: str, questions: str) -> Statement:
 @writes
 def owe(digest_id: int, since: datetime, until: datetime, due_at: datetime | None) -> Statement:
     """A report is owed for the time between, if there is any. The next one is due at `due_at`."""
-    return sa.update(DIGEST).where(DIGEST.c.id == digest_id).values(told_from=since, told_at=until, due_at=due_at)
+    return (
+        sa.update(DIGEST)
+        .where(DIGEST.c.id == digest_id)
+        .values(told_from=since, told_at=until, due_at=due_at)
+    )
 
 
 _IS_OWED = DIGEST.c.audience == sa.literal("report"), DIGEST.c.told_from < DIGEST.c.told_at

@@ -32,7 +32,9 @@ def members(group_id: int, at: datetime) -> Statement:
 def meetings(group_id: int, since: datetime, until: datetime, begins: datetime) -> Statement:
     """How many began."""
     began = MEETING.c.began_at > since, MEETING.c.began_at <= until, MEETING.c.began_at >= begins
-    return sa.select(sa.func.count()).where(MEETING.c.group_id == group_id, *began, MEETING.c.state != sa.literal("cancelled"))
+    return sa.select(sa.func.count()).where(
+        MEETING.c.group_id == group_id, *began, MEETING.c.state != sa.literal("cancelled")
+    )
 
 
 @rows(lambda state, answered: (str(state), bool(answered)))
@@ -40,7 +42,9 @@ def objections(group_id: int, since: datetime, until: datetime, begins: datetime
     """Of each that was raised: its state, and whether it has an answer."""
     raised = OBJECTION.c.raised_at > since, OBJECTION.c.raised_at <= until, POLL.c.opens_at >= begins
     query = sa.select(OBJECTION.c.state, OBJECTION.c.answer_seq).join(POLL, POLL.c.id == OBJECTION.c.poll_id)
-    return query.where(OBJECTION.c.group_id == group_id, OBJECTION.c.kind == sa.literal(OBJECTION_KIND), *raised)
+    return query.where(
+        OBJECTION.c.group_id == group_id, OBJECTION.c.kind == sa.literal(OBJECTION_KIND), *raised
+    )
 
 
 class Consultation(NamedTuple):
@@ -53,16 +57,26 @@ class Consultation(NamedTuple):
 def consultations(group_id: int, since: datetime, until: datetime, begins: datetime) -> Statement:
     """Calls for comments that were open in that time."""
     was_open = POLL.c.opens_at <= until, sa.func.coalesce(POLL.c.ended_at > since, sa.true())
-    is_one = POLL.c.method == sa.literal(COMMENTS), IS_WHOLE, POLL.c.state.in_([sa.literal("open"), sa.literal("closed")])
+    is_one = (
+        POLL.c.method == sa.literal(COMMENTS),
+        IS_WHOLE,
+        POLL.c.state.in_([sa.literal("open"), sa.literal("closed")]),
+    )
     query = sa.select(POLL.c.id, POLL.c.number, QUESTION)
-    return query.where(POLL.c.group_id == group_id, *is_one, *was_open, POLL.c.opens_at >= begins).order_by(POLL.c.number)
+    return query.where(POLL.c.group_id == group_id, *is_one, *was_open, POLL.c.opens_at >= begins).order_by(
+        POLL.c.number
+    )
 
 
 @rows(Action)
 def labelled_actions(group_id: int, since: datetime, until: datetime, begins: datetime) -> Statement:
     """Those with a label that were open in that time, by label. Not those that were cancelled."""
     was_open = ACTION.c.opened_at <= until, sa.func.coalesce(ACTION.c.ended_at > since, sa.true())
-    counts = ACTION.c.line != sa.literal(""), ACTION.c.state != sa.literal("cancelled"), ACTION.c.opened_at >= begins
+    counts = (
+        ACTION.c.line != sa.literal(""),
+        ACTION.c.state != sa.literal("cancelled"),
+        ACTION.c.opened_at >= begins,
+    )
     return ACTIONS.where(ACTION.c.group_id == group_id, *counts, *was_open).order_by(ACTION.c.number)
 
 

@@ -3,6 +3,7 @@ asked each quarter."""
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from datetime import datetime
@@ -20,8 +21,6 @@ from bot.refusals import Refusal, malformed
 from bot.reports import Item, ReportContext
 from bot.text import Text, verbatim
 from bot.text.phrases import labelled
-from storage.db.base import ALWAYS
-from collections import Counter
 from commands.decision import progress_views as views
 from commands.decision.commands import Ask, Status
 from commands.decision.outcomes import must_be_in_force, poll_of
@@ -40,6 +39,7 @@ from commands.decision.work import (
 from commands.poll.api import results
 from commands.poll.api.results import Outcome, part_lists
 from storage import news, outbox, record
+from storage.db.base import ALWAYS
 from storage.groups import groups, people, seats
 from storage.polls import decisions, over, progress
 from storage.polls.decisions import Decision, DecisionState
@@ -59,7 +59,10 @@ def whole_of(tx: Session, decision: Decision) -> Decision | None:
 def history_of(tx: Session, whole: Decision) -> History:
     actions = {action.number: action for action in progress.actions(tx, whole.group_id, whole.poll_id)}
     of_actions = progress.action_steps(tx, whole.group_id, whole.poll_id) if actions else []
-    steps = [*progress.updates(tx, whole.group_id, whole.short), *of_actions]
+    steps: list[progress.Update | progress.ActionStep] = [
+        *progress.updates(tx, whole.group_id, whole.short),
+        *of_actions,
+    ]
     parts = decisions.of_parts(tx, whole.poll_id)
     titles = dict(progress.part_titles(tx, whole.poll_id)) if parts else {}
     # What is replaced as a whole keeps its history.
@@ -299,15 +302,19 @@ def questions(call: Call[Session]) -> Iterable[Need]:
 
 
 def _in_period(context: ReportContext[Session]) -> Iterable[tuple[Decision, Outcome, Progress]]:
-    """The decisions of that time, and earlier ones that were open or changed in it. Each as far as it was at its end."""
+    """The decisions of that time, and earlier ones that were open or changed in it. Each as it was at its end."""
     tx, public = context.tx, context.begins is not None
-    for row in over.decided_between(tx, context.group.id, context.since, context.until, context.begins or ALWAYS):
+    for row in over.decided_between(
+        tx, context.group.id, context.since, context.until, context.begins or ALWAYS
+    ):
         assert row.decision is not None
         history = history_of(tx, row.decision)
         then = history.progress(context.until)
         fell = row.decision.changed_at if not row.decision.is_in_force else None
         has_changed = any(context.since < step.at <= context.until for step in history.steps)
-        is_worked_on = then.is_followed and (has_changed or (then.is_open and (not fell or fell > context.until)))
+        is_worked_on = then.is_followed and (
+            has_changed or (then.is_open and (not fell or fell > context.until))
+        )
         if row.decision.decided_at > context.since or is_worked_on:
             yield row.decision, results.outcome_of(tx, row, public=public), then
 

@@ -3,14 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from fractions import Fraction
 
-from bot.blocks import Block, Button, Buttons, Heading, Paragraph, Small, Table, button
+from bot.blocks import Block, Button, Buttons, Heading, Paragraph, Small, button
 from bot.moments.rhythm import Rhythm
-from bot.reports import Share
 from bot.text import Bold, Text, Words
 from bot.text.phrases import labelled, lines
-from bot.text.seat_words import stakeholder_words
 from commands.digest.commands import Audience
 from commands.digest.content import Line, Lines, Week
 

@@ -103,7 +103,9 @@ def to_responses(group: Group, poll: Poll, sheet: int = 1, *, is_page: bool) -> 
     if not is_page:
         return Buttons((poll_button(poll, label, "objection table", sheet=str(sheet)),))
     query = urlencode({"poll": poll.short, **({"sheet": sheet} if sheet > 1 else {})})
-    return Paragraph(Text("{link}", link=Link(label, MessageRef(ChannelRef("web", "", group.address), f"answers?{query}"))))
+    return Paragraph(
+        Text("{link}", link=Link(label, MessageRef(ChannelRef("web", "", group.address), f"answers?{query}")))
+    )
 
 
 def response(comment: Objection) -> tuple[Words, Words, Words]:
@@ -116,7 +118,9 @@ def response(comment: Objection) -> tuple[Words, Words, Words]:
         done = Text("The answer is shown when all comments have one.")
     elif comment.answer_seq:
         changes = comment.resolution == Resolution.CHANGES
-        done = labelled(Text("The text changes.") if changes else Text("The text stays."), said(comment.answer))
+        done = labelled(
+            Text("The text changes.") if changes else Text("The text stays."), said(comment.answer)
+        )
     return asked, voiced(comment), done
 
 

@@ -222,4 +222,6 @@ def in_minutes(
 
 def shares(context: ReportContext[Session]) -> Iterable[Share]:
     """Who objected or commented."""
-    yield Share(Text("Commented"), dict(objections.counts(context.tx, context.group.id, context.since, context.until)))
+    yield Share(
+        Text("Commented"), dict(objections.counts(context.tx, context.group.id, context.since, context.until))
+    )

@@ -26,7 +26,10 @@ def must_ask_everybody(call: Call[Session], poll: Poll) -> None:
 def show(call: Call[Session], command: Responses) -> Reply:
     tx, poll, most = call.tx, command.poll, ON_PAGE if call.is_page else LISTED
     must_ask_everybody(call, poll)
-    found, heard = comments.in_order(tx, poll.id, most + 1, (command.sheet - 1) * most), comments.heard(tx, poll.id)
+    found, heard = (
+        comments.in_order(tx, poll.id, most + 1, (command.sheet - 1) * most),
+        comments.heard(tx, poll.id),
+    )
     if not found and command.sheet > 1:
         raise not_found(Text("There is no page {page}.", page=command.sheet))
     asked = Text("{question} {poll}", question=sentence(poll.question), poll=Code(poll.short))

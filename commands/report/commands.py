@@ -7,7 +7,9 @@ from bot.commands import A_YEAR, Choice, Command, Flag, Line, Lines, Menu, Recor
 from bot.text import Text
 from storage.digests import Digest
 
-_PERIOD = Line(about=Text("which time, such as 2027 or july to september"), label=Text("Which time?"), most=100)
+_PERIOD = Line(
+    about=Text("which time, such as 2027 or july to september"), label=Text("Which time?"), most=100
+)
 _ANSWER = Lines(about=Text("your answer to a question of the receiver"), label=Text("Your answer"), most=1500)
 ANSWERS = ("first", "second", "third", "fourth", "fifth")
 """The parameters for answers. A window on Discord has five fields."""
@@ -73,7 +75,10 @@ class Schedule(Command):
             ),
             also=(
                 (Every.NEVER, "no, none, off, stop"),
-                (Every.QUARTER, "quarterly, every quarter, each quarter, 3 months, three months, every three months"),
+                (
+                    Every.QUARTER,
+                    "quarterly, every quarter, each quarter, 3 months, three months, every three months",
+                ),
                 (Every.YEAR, "yearly, annually, annual, each year, once a year"),
             ),
         ),
@@ -89,7 +94,12 @@ class Schedule(Command):
     ] = None
     questions: Annotated[
         str | None,
-        Lines(about=Text("their questions"), label=Text("Their questions"), hint=Text("One per line."), most=1100),
+        Lines(
+            about=Text("their questions"),
+            label=Text("Their questions"),
+            hint=Text("One per line."),
+            most=1100,
+        ),
     ] = None
 
 

@@ -25,12 +25,20 @@ Context = ReportContext[Session]
 
 
 def context_of(
-    registry: Registry[Session], tx: Session, group: Group, period: Period, at: datetime, begins: datetime | None
+    registry: Registry[Session],
+    tx: Session,
+    group: Group,
+    period: Period,
+    at: datetime,
+    begins: datetime | None,
 ) -> Context:
     """Its last moment is `at` at the latest. `begins`: for a reader outside the group."""
-    since, until = (each - datetime.resolution for each in (period.begins(group.zone), period.ends(group.zone)))
+    since, until = (
+        each - datetime.resolution for each in (period.begins(group.zone), period.ends(group.zone))
+    )
     return ReportContext(
-        registry=registry, tx=tx, at=at, group=group, since=since, until=min(until, at), coordinates=False, begins=begins
+        registry=registry, tx=tx, at=at, group=group, since=since, until=min(until, at), coordinates=False,
+        begins=begins,
     )  # fmt: skip
 
 
@@ -69,7 +77,7 @@ def _turnout(context: Context) -> list[Turnout]:
             could[name] += line.seats
             people[name] = min(people[name] or line.seats, line.seats or people[name])
     names = [name for name in could if could[name]]
-    together = [name for name in names if not name]
+    together: list[str] = [name for name in names if not name]
     if context.begins is not None:
         by_size = sorted(names, key=people.__getitem__)
         together += by_size[: results.how_many_joined([people[name] for name in by_size])]
@@ -107,7 +115,12 @@ def by_label(context: Context) -> list[list[Action]]:
     found: dict[str, list[Action]] = {}
     for action in reports.labelled_actions(*_span(context)):
         found.setdefault(action.line_folded, []).append(action)
-    return [found[label] for label in sorted(found, key=lambda label: (len(label.split()[0]) if label[1:2].isdigit() else 0, label))]
+    return [
+        found[label]
+        for label in sorted(
+            found, key=lambda label: (len(label.split()[0]) if label[1:2].isdigit() else 0, label)
+        )
+    ]
 
 
 def shares(context: Context) -> list[Share]:

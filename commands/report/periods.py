@@ -21,8 +21,15 @@ _DAY: Final = timedelta(days=1)
 _LENGTHS: Final = {"month": 1, "quarter": 3, "semester": 6, "year": 12}
 """In months."""
 _YEAR: Final = r"(?P<year>(?:19[7-9]|2\d\d)\d)"
-_NAMED: Final = rf"(?:#?(?P<day>\d\d?) )?(?P<month>{MONTH})(?: #?(?P<after>\d\d?))?|q(?P<quarter>[1-4])|#(?P<half>[12]) semester"
-_TO: Final = r"\.\.|[–—到至]| - |\s(?:{to}|{until}|{through}|{and}|à|au|a|al|ate|até|по)\s|(?<=[^\W\d_]{3})-(?=[^\W\d_])|(?<=\d{4})-(?=\d{4}$)|(?<=q\d)-(?=q)"
+_NAMED: Final = (
+    rf"(?:#?(?P<day>\d\d?) )?(?P<month>{MONTH})(?: #?(?P<after>\d\d?))?"
+    r"|q(?P<quarter>[1-4])|#(?P<half>[12]) semester"
+)
+_TO: Final = (
+    r"\.\.|[–—到至]| - |\s(?:{to}|{until}|{through}|{and}|à|au|a|al|ate|até|по)\s"
+    r"|(?<=[^\W\d_]{3})-(?=[^\W\d_])|(?<=\d{4})-(?=\d{4}$)|(?<=q\d)-(?=q)"
+)
+"""Between the first and the last day. A bare hyphen is one only where it joins two of a kind: `july-september`."""
 
 
 @frozen
@@ -56,11 +63,22 @@ class Period:
         if self == Period.of_months(first, 12):
             return Text("{year}", year=str(first.year))
         if first.day > 1 or (last + _DAY).day > 1:
-            return Text("{first} to {last}", first=Day(self.begins(zone), zone), last=Day(self.ends(zone) - datetime.resolution, zone))
-        begin, end = (Text("{month} {year}", month=MONTH_NAMES[each.month - 1], year=str(each.year)) for each in (first, last))
+            return Text(
+                "{first} to {last}",
+                first=Day(self.begins(zone), zone),
+                last=Day(self.ends(zone) - datetime.resolution, zone),
+            )
+        begin, end = (
+            Text("{month} {year}", month=MONTH_NAMES[each.month - 1], year=str(each.year))
+            for each in (first, last)
+        )
         if begin == end:
             return end
-        return Text("{first} to {last}", first=MONTH_NAMES[first.month - 1] if first.year == last.year else begin, last=end)
+        return Text(
+            "{first} to {last}",
+            first=MONTH_NAMES[first.month - 1] if first.year == last.year else begin,
+            last=end,
+        )
 
 
 def _first_of(month: int) -> date:
@@ -77,26 +95,36 @@ def read_period(typed: str, today: date) -> Period:
     ends = [end.strip() for end in pattern(_TO).split(plain)]
     try:
         if len(ends) != 2:
-            whole = _read_one(plain, today)
-            return Period(whole.first, today) if pattern(r"{since}\s").match(typed) and whole.first <= today else whole
+            whole = _read_one(plain, today, today)
+            return (
+                Period(whole.first, today)
+                if pattern(r"{since}\s").match(typed) and whole.first <= today
+                else whole
+            )
         if re.search(r"\d{4}", ends[1]):  # `july to september 2026`
-            last = _read_one(ends[1], today)
-            first = _read_one(ends[0], last.last)
+            last = _read_one(ends[1], today, today)
+            first = _read_one(ends[0], today, last.last)
         else:
-            first = _read_one(ends[0], today)
-            last = _read_one(ends[1], _first_of(first.first.year * 12 + first.first.month + 11) - _DAY)
+            first = _read_one(ends[0], today, today)
+            last = _read_one(ends[1], today, _first_of(first.first.year * 12 + first.first.month + 11) - _DAY)
     except ValueError:
-        example = Text("I do not understand “{typed}”. Try 2027, last quarter, or july to september.", typed=typed)
+        example = Text(
+            "I do not understand “{typed}”. Try 2027, last quarter, or july to september.", typed=typed
+        )
         raise Misread(example) from None
     if last.last < first.first:
         raise Misread(Text("This time ends before it begins."))
     return Period(first.first, last.last)
 
 
-def _read_one(typed: str, today: date) -> Period:
-    """Without a year, the last one that has begun by `today`. Raises ValueError."""
-    if iso := re.fullmatch(rf"(?i){_YEAR}(?:[-/ ]?q(?P<quarter>[1-4])|-(?P<month>\d\d?)(?:-(?P<day>\d\d?))?)?", typed):
-        return _in_year(int(iso["year"]), iso["quarter"], "", int(iso["month"]) if iso["month"] else None, iso["day"])
+def _read_one(typed: str, today: date, latest: date) -> Period:
+    """Without a year, the last one that has begun by the day `latest`. Raises ValueError."""
+    if iso := re.fullmatch(
+        rf"(?i){_YEAR}(?:年|[-/ ]?q(?P<quarter>[1-4])|-(?P<month>\d\d?)(?:-(?P<day>\d\d?))?)?", typed
+    ):
+        return _in_year(
+            int(iso["year"]), iso["quarter"], "", int(iso["month"]) if iso["month"] else None, iso["day"]
+        )
     for language in known():
         for phrase in terms(fold(typed), language):
             phrase = re.sub(r"\b(?:the|of) ", "", phrase)
@@ -110,8 +138,10 @@ def _read_one(typed: str, today: date) -> Period:
             if named := re.fullmatch(rf"(?:{_NAMED})(?: {_YEAR})?", phrase):
                 month = MONTHS.index(named["month"]) + 1 if named["month"] else None
                 given = named["quarter"], named["half"], month, named["day"] or named["after"]
-                period = _in_year(int(named["year"] or today.year), *given)
-                return period if named["year"] or period.first <= today else _in_year(today.year - 1, *given)
+                period = _in_year(int(named["year"] or latest.year), *given)
+                return (
+                    period if named["year"] or period.first <= latest else _in_year(latest.year - 1, *given)
+                )
     raise ValueError(typed)
 
 

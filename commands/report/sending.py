@@ -11,7 +11,7 @@ from hashlib import sha256
 from typing import Any, Final
 
 from bot.addresses import ChannelRef, mail_address
-from bot.blocks import Block, Button, Buttons, Heading, Paragraph, Small, State, button
+from bot.blocks import Block, Buttons, Heading, Paragraph, Small, State, button
 from bot.boundary import Door, Field, Form, Input, Reply, View
 from bot.budgets import today
 from bot.commands import Need
@@ -21,7 +21,7 @@ from bot.parse.tokenizer import split_list, split_words
 from bot.people import Group, Stage
 from bot.ports import NewAddresses
 from bot.refusals import Refusal, WindowNeeded, malformed
-from bot.text import Day, Plural, Text, Words, verbatim
+from bot.text import Plural, Text, Words, verbatim
 from bot.text.phrases import labelled, lines, of_group
 from bot.text.vocabulary import one_of
 from commands.report import content, views
@@ -86,7 +86,9 @@ def schedule(call: Call[Session], command: Schedule) -> Reply:
     receiver = kept.receiver if kept else ""
     if command.receiver is not None:
         receiver = _read_receiver(call, command.receiver, before.receiver if before else "")
-    questions = (kept.questions if kept else "") if command.questions is None else _read_questions(command.questions)
+    questions = (
+        (kept.questions if kept else "") if command.questions is None else _read_questions(command.questions)
+    )
     running = _running(rule, call.at, group.zone)
     due_at = running.ends(group.zone) if rule else None
     if before is None:
@@ -120,7 +122,9 @@ def _read_receiver(call: Call[Session], typed: str, before: str) -> str:
         except Refusal as refusal:
             raise malformed("receiver", refusal.text) from None
         if not other.is_known:
-            text = Text("{group} does not know your group. Join it, or become a part of it.", group=other.group.name)
+            text = Text(
+                "{group} does not know your group. Join it, or become a part of it.", group=other.group.name
+            )
             raise malformed("receiver", text)
         return str(other.group.key)
     if call.web is None or not call.web.mails:
@@ -134,7 +138,9 @@ def _read_receiver(call: Call[Session], typed: str, before: str) -> str:
 def _read_questions(typed: str) -> str:
     """One per line. Raises Refusal."""
     given = typed.splitlines() if "\n" in typed else split_list(typed) if "|" in typed else (typed,)
-    questions = [text for each in given if (text := re.sub(r"^(?:[-*•]|\d[.)])\s+", "", " ".join(each.split())))]
+    questions = [
+        text for each in given if (text := re.sub(r"^(?:[-*•]|\d[.)])\s+", "", " ".join(each.split())))
+    ]
     if len(questions) > len(ANSWERS):
         raise malformed("questions", Text("There is room for {n} questions.", n=len(ANSWERS)))
     if any(len(each) > LONGEST_QUESTION for each in questions):
@@ -203,7 +209,9 @@ def _period_to_write(call: Call[Session], typed: str, settings: Digest | None) -
     """Unless somebody names one, that which is owed, or else the one that runs."""
     if typed:
         return period_of(call, typed)
-    return _owed(settings, call.group.zone) or _running(settings.rule if settings else "", call.at, call.group.zone)
+    return _owed(settings, call.group.zone) or _running(
+        settings.rule if settings else "", call.at, call.group.zone
+    )
 
 
 def _mark(questions: str) -> str:
@@ -214,9 +222,14 @@ def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
     """A field for each question of the receiver. A label has room for a short one, so long ones stand above."""
     settings = _settings(call.tx, call.group.id)
     period = _period_to_write(call, known.get("period", ""), settings)
-    asked, receiver = (settings.questions, _receiver_name(call.tx, settings.receiver)) if settings else ("", "")
+    asked, receiver = (
+        (settings.questions, _receiver_name(call.tx, settings.receiver)) if settings else ("", "")
+    )
     questions, shown = asked.splitlines(), {field.name: field for field in form.fields}
-    texts = [views.title(call.group, period), views.goes_to(receiver, is_public=call.group.public_from is not None)]
+    texts = [
+        views.title(call.group, period),
+        views.goes_to(receiver, is_public=call.group.public_from is not None),
+    ]
     labels: list[Words] = [*map(verbatim, questions)] or [Text("What do you want to add?")]
     if any(len(each) > LONGEST_LABEL for each in questions):
         texts += (Text("{number}. {label}", number=n, label=each) for n, each in enumerate(questions, 1))
@@ -228,7 +241,9 @@ def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
         )
         for name, label in zip(ANSWERS, labels, strict=False)
     )  # fmt: skip
-    return replace(form, question=lines(*texts), fields=fields, carries=(("asked", f"{period} {_mark(asked)}"),))
+    return replace(
+        form, question=lines(*texts), fields=fields, carries=(("asked", f"{period} {_mark(asked)}"),)
+    )
 
 
 def write(call: Call[Session], command: Write) -> Reply:
@@ -236,7 +251,10 @@ def write(call: Call[Session], command: Write) -> Reply:
     asked, receiver = (settings.questions, settings.receiver) if settings else ("", "")
     shown_period, _, shown_questions = command.asked.partition(" ")
     period = _period_to_write(call, command.period or shown_period, settings)
-    questions, answers = asked.splitlines() or [""], [answer for name in ANSWERS if (answer := getattr(command, name))]
+    questions, answers = (
+        asked.splitlines() or [""],
+        [answer for name in ANSWERS if (answer := getattr(command, name))],
+    )
     if shown_questions not in ("", _mark(asked)):
         raise malformed("first", Text("The questions have changed. Look at your answers again."))
     # Nobody can take a report back, and `report write for the board` is no answer.
@@ -249,7 +267,10 @@ def write(call: Call[Session], command: Write) -> Reply:
         members={"receiver": name} if (name := _receiver_name(tx, receiver)) else None,
         answer=json.dumps([*zip(questions, answers, strict=True)], ensure_ascii=False),
     )  # fmt: skip
-    if settings is not None and period.begins(group.zone) <= settings.told_from < period.ends(group.zone) <= call.at:
+    if (
+        settings is not None
+        and period.begins(group.zone) <= settings.told_from < period.ends(group.zone) <= call.at
+    ):
         told = period.ends(group.zone)
         digests.owe(tx, settings.id, told, max(told, settings.told_at), settings.due_at)
     _deliver(call, POSTED, group, seq)
@@ -271,7 +292,13 @@ def _is_quoted(call: Call[Session], answers: Iterable[str]) -> bool:
 def _must_have_room(call: Call[Session], receiver: str) -> None:
     """Raises Refusal. This holds for coordinators, too: the receiver has not agreed to anything."""
     if len(reports.sent(call.tx, call.group.id, today(call), MOST_A_DAY)) == MOST_A_DAY:
-        raise Refusal(Plural("{n} report was sent today. Send the next one tomorrow.", "{n} reports were sent today. Send the next one tomorrow.", n=MOST_A_DAY))
+        raise Refusal(
+            Plural(
+                "{n} report was sent today. Send the next one tomorrow.",
+                "{n} reports were sent today. Send the next one tomorrow.",
+                n=MOST_A_DAY,
+            )
+        )
     is_stranger = "@" in receiver and call.web is not None and call.web.everybody_starts
     if is_stranger and not call.tx.spend_new_addresses(NewAddresses.NEW_GROUPS, call.at, 1):
         raise Refusal(Text("This server writes to no more new addresses today. Try again tomorrow."))
@@ -280,7 +307,10 @@ def _must_have_room(call: Call[Session], receiver: str) -> None:
 def _deliver(call: Call[Session], kind: str, to: Group, seq: int) -> None:
     """To the channels of a group, and to its members without a chat."""
     boxes = (news.mailbox(call.tx, each) for each in people.by_mail(call.tx, to.id) if each != call.person.id)
-    for address in (*groups.homes(call.tx, to.id), *(box.address for box in boxes if box and box.takes(call.at))):
+    for address in (
+        *groups.homes(call.tx, to.id),
+        *(box.address for box in boxes if box and box.takes(call.at)),
+    ):
         outbox.post(call.tx, kind, f"{call.group.id}/{seq}", address, call.at)
 
 
@@ -293,13 +323,23 @@ def _message(context: MessageContext[Session], *, is_own: bool) -> View:
     title, small = views.title(group, report.period), [views.sent_by(report, group.zone)]
     if report.period.ends(group.zone) > report.at:
         small.append(views.not_over(report.at, group.zone))
-    blocks: list[Block] = [Heading(title), Paragraph(lines(*content.summary(counted))), *views.answers(report)]
+    blocks: list[Block] = [
+        Heading(title),
+        Paragraph(lines(*content.summary(counted))),
+        *views.answers(report),
+    ]
     blocks += views.labels(content.by_label(counted), counted.until)
     address, web = ChannelRef.parse(context.address), context.registry.web
     if is_own:
         blocks.append(Buttons((views.read(group, report.period, Text("Read report")),)))
-    elif web is not None and group.public_from is not None and group.public_from < min(report.at, report.period.ends(group.zone)):
-        small.append(Text("Read it here: {link}", link=f"{web.url}/{group.address}/report?period={report.period}"))
+    elif (
+        web is not None
+        and group.public_from is not None
+        and group.public_from < min(report.at, report.period.ends(group.zone))
+    ):
+        small.append(
+            Text("Read it here: {link}", link=f"{web.url}/{group.address}/report?period={report.period}")
+        )
     there = None if is_own else groups.at(tx, str(address.home))
     person = people.person_of_address(tx, context.address) if address.is_private else None
     box = news.mailbox(tx, person) if person is not None else None

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterable
-from datetime import datetime, timedelta
+from datetime import timedelta
 from typing import Final
 
 from bot.blocks import Block, Button, Buttons, Heading, Paragraph, Quote, Small, button
@@ -70,7 +70,9 @@ def show(call: Call[Session], command: Show) -> Reply:
     if command.plain:
         told = (numbers, *answers, *views.labels(by_label, context.until, len(by_label)))
         texts = [block.text for block in told if isinstance(block, Paragraph)]
-        return Reply((Quote(lines(views.title(group, period), *texts, *_listed(context), *notes), copied=True),))
+        return Reply(
+            (Quote(lines(views.title(group, period), *texts, *_listed(context), *notes), copied=True),)
+        )
     blocks: list[Block] = [Heading(views.title(group, period)), numbers, *answers]
     if call.is_page:
         blocks += _chapters(call, context, by_label)
@@ -99,10 +101,14 @@ def _listed(context: ReportContext[Session]) -> Iterable[Words]:
         yield Text("{id} {question} {result}", id=each.about, question=sentence(each.title), result=each.text)
     for heard in content.consultations(context):
         result = views.said_and_done(heard)
-        yield Text("{id} {question} {result}", id=heard.short, question=sentence(heard.question), result=result)
+        yield Text(
+            "{id} {question} {result}", id=heard.short, question=sentence(heard.question), result=result
+        )
 
 
-def _chapters(call: Call[Session], context: ReportContext[Session], by_label: list[list[Action]]) -> Iterable[Block]:
+def _chapters(
+    call: Call[Session], context: ReportContext[Session], by_label: list[list[Action]]
+) -> Iterable[Block]:
     yield from views.decisions(content.items(context, Section.CARRIED_OUT), context.since)
     yield from views.responses(call.group, content.consultations(context))
     yield from views.labels(by_label, context.until, len(by_label))
@@ -138,13 +144,18 @@ def _stakeholders(call: Call[Session]) -> list[str]:
 def balance(call: Call[Session], command: Balance) -> Reply:
     """One part of the report."""
     group = call.group
-    period, title = Period(day_of(call.at - LATELY, group.zone), day_of(call.at, group.zone)), Text("Last 3 months")
+    period, title = (
+        Period(day_of(call.at - LATELY, group.zone), day_of(call.at, group.zone)),
+        Text("Last 3 months"),
+    )
     if command.period:
         period = period_of(call, command.period)
         title = Text("{title}", title=period.words(group.zone))
     shares = content.shares(content.context_of(call.registry, call.tx, group, period, call.at, None))
     whole = Buttons((views.read(group, period, Text("Whole report")),))
-    return Reply((Heading(Text("Balance")), Paragraph(title), views.balance(_stakeholders(call), shares), whole))
+    return Reply(
+        (Heading(Text("Balance")), Paragraph(title), views.balance(_stakeholders(call), shares), whole)
+    )
 
 
 def to_read(context: ReportContext[Session]) -> Iterable[Item]:
@@ -154,7 +165,11 @@ def to_read(context: ReportContext[Session]) -> Iterable[Item]:
     ended = year.ends(group.zone)
     if sent := reports.sent(tx, group.id, context.at - FRESH, 1):
         report = written(tx, group.id, sent[0])
-        yield Item(report.at, report.period.words(group.zone), (views.read(group, report.period, Text("Read report")),))
+        yield Item(
+            report.at,
+            report.period.words(group.zone),
+            (views.read(group, report.period, Text("Read report")),),
+        )
         if report.period == year:
             return
     if context.at < ended + FRESH and groups.profile(tx, group.id).created_at < ended:

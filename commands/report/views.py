@@ -96,7 +96,9 @@ def objections(raised: Sequence[tuple[str, bool]]) -> Words | None:
     if answered < n:
         numbers = [Text("{n}", n=n), *((Text("{n} answered", n=answered),) if answered else ())]
         numbers += (Text("{n} withdrawn", n=withdrawn),) if withdrawn else ()
-        numbers += (Text("{n} without an answer", n=n - answered - withdrawn),) if n > answered + withdrawn else ()
+        numbers += (
+            (Text("{n} without an answer", n=n - answered - withdrawn),) if n > answered + withdrawn else ()
+        )
         return labelled(Text("Objections:"), _with_commas(numbers))
     return labelled(Text("Objections:"), text)
 
@@ -110,7 +112,10 @@ def comments(consultations: Sequence[Heard]) -> Words | None:
 
 
 def said_and_done(heard: Heard) -> Words:
-    n, done = heard.comments.comments, answers_given(heard.comments.answered, heard.changing, heard.comments.waiting)
+    n, done = (
+        heard.comments.comments,
+        answers_given(heard.comments.answered, heard.changing, heard.comments.waiting),
+    )
     return Text("{word} {text}", word=comments_received(n), text=done) if n else comments_received(n)
 
 
@@ -137,7 +142,9 @@ def _of_label(actions: Sequence[Action], until: datetime) -> Words:
     return labelled(Text("{label}:", label=actions[0].line), _with_commas(text for text, n in numbers if n))
 
 
-def labels(by_label: Sequence[Sequence[Action]], until: datetime, most: int = MOST_LABELS) -> tuple[Block, ...]:
+def labels(
+    by_label: Sequence[Sequence[Action]], until: datetime, most: int = MOST_LABELS
+) -> tuple[Block, ...]:
     """How far the actions of each label were at the moment `until`."""
     texts = [_of_label(actions, until) for actions in by_label[:most]]
     if len(by_label) > most:
@@ -166,7 +173,9 @@ def goes_to(receiver: str, *, is_public: bool) -> Words:
     text = Text("The numbers are added. Members read it.")
     if receiver:
         text = Text("The numbers are added. Members and {receiver} read it.", receiver=receiver)
-    return Text("{word} {text}", word=text, text=Text("It is on your public page, too.")) if is_public else text
+    return (
+        Text("{word} {text}", word=text, text=Text("It is on your public page, too.")) if is_public else text
+    )
 
 
 def scheduled(
@@ -196,9 +205,14 @@ def responses(group: Group, consultations: Sequence[Heard]) -> tuple[Block, ...]
     """Each question leads to its own table."""
 
     def row(each: Heard) -> tuple[Words, ...]:
-        there, heard = MessageRef(ChannelRef("web", "", group.address), f"answers?poll={each.short}"), each.comments
+        there, heard = (
+            MessageRef(ChannelRef("web", "", group.address), f"answers?poll={each.short}"),
+            each.comments,
+        )
         asked = Text("{link}", link=Link(each.question, there) if group.address else each.question)
-        done = answers_given(heard.answered, each.changing, heard.waiting) if heard.comments else verbatim("–")
+        done = (
+            answers_given(heard.answered, each.changing, heard.waiting) if heard.comments else verbatim("–")
+        )
         return asked, comments_received(heard.comments), done
 
     table = Table((Text("We asked"), Text("You said"), Text("We did")), tuple(map(row, consultations)))
@@ -222,9 +236,14 @@ def balance(stakeholders: Sequence[str], shares: Sequence[Share]) -> Block:
     if not shares:
         none = Text("This compares stakeholder groups. Your group has none.")
         return Paragraph(Text("Nobody has taken part in anything yet.") if stakeholders else none)
-    names = dict.fromkeys((*stakeholders, *(name for share in shares for name, n in share.counts.items() if n)))
+    names = dict.fromkeys(
+        (*stakeholders, *(name for share in shares for name, n in share.counts.items() if n))
+    )
     rows = tuple(
-        (stakeholder_words(name), *(_percent(each.counts.get(name, 0), sum(each.counts.values())) for each in shares))
+        (
+            stakeholder_words(name),
+            *(_percent(each.counts.get(name, 0), sum(each.counts.values())) for each in shares),
+        )
         for name in names
     )
     return Table((Text("Stakeholder group"), *(share.what for share in shares)), rows)

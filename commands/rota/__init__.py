@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from bot.feature import Feature, Handler, Lookup, MemberLeft, MembersChanged, Message, Overview, PublicEntry
 from bot.reports import Power, Section
-from bot.text import Text
+from bot.text import Plural, Text
 from commands.rota import badges, commands, create, draw, lookup, members, notify, show, timers, turns
 from storage.rotas import rotas
 from storage.rotas.turns import State, in_states
@@ -69,7 +69,9 @@ feature = Feature[Session](
         page=show.on_group_page,
         shares=notify.shares,
     ),
-    powers={"turn.overridden": Power(lambda n: Plural("{n} turn changed", "{n} turns changed", n=n)),},
+    powers={
+        "turn.overridden": Power(lambda n: Plural("{n} turn changed", "{n} turns changed", n=n)),
+    },
     entries={
         "rota.created": PublicEntry(Text("Rotation started")),
         "rota.left": PublicEntry(Text("Rotation left")),

@@ -48,7 +48,9 @@ def members_who_voted(context: ReportContext[Session]) -> Iterable[Item]:
 
 def shares(context: ReportContext[Session]) -> Iterable[Share]:
     """Votes in polls that are open or ended since. It is no secret who took part, not even in a secret poll."""
-    counts = Counter(dict(poll_reports.voted(context.tx, context.group.id) if context.until >= context.at else ()))
+    counts = Counter(
+        dict(poll_reports.voted(context.tx, context.group.id) if context.until >= context.at else ())
+    )
     for ended in poll_reports.ended(context.tx, context.group.id, context.since):
         if ended.state == State.CLOSED and ended.result and (ended.ended_at or context.at) <= context.until:
             for line in result_json.read(ended.result).lines:

@@ -1,0 +1,78 @@
+"""Reports and tables of answers, as the public and a receiver read them."""
+
+from __future__ import annotations
+
+from tests.adapters.web.site import Site, text_of
+from tests.stories.assembly import CIVIL, GOVERNMENT, seated
+from tests.stories.test_reports import says
+
+
+async def test_the_public_and_a_receiver_learn_nothing_of_private_times_and_single_people(site: Site) -> None:
+    world = site.world
+    ana, *_ = everybody = await seated(
+        world, **dict.fromkeys(("ana", "ben", "cleo", "dan", "eve"), GOVERNMENT), fay=CIVIL
+    )
+    for question in ("Dismiss the treasurer?", "Publish the draft?"):
+        await says(ana, f'/poll "{question}" closes:"in 4 days"')
+        for each in everybody[:5]:
+            await says(each, "/vote yes")
+        await world.passes(days=4)
+        if "Dismiss" in question:
+            await says(ana, '/action "Call a lawyer" D-1 line:Lawsuit', '/report write "We have a secret."')
+            await says(ana, "/group set address:tea public:yes")
+            await world.passes(days=4)
+    assert "government 100 %, civil society 0 %" in (await ana.says("/report 2026")).text
+
+    visitor = site.visitor()
+    for address in ("/tea/2026", "/tea/2026-q4", "/tea/report", "/tea/report?period=2026&plain=yes"):
+        page = await visitor.reads(address)
+        assert "1 decision. Voted: 83 %." in page.said
+        assert "Publish the draft?" in page.said
+        assert "This counts only what began since" in page.said
+        assert not any(word in page.text for word in ("treasurer", "lawyer", "Lawsuit", "secret.", "Balance"))
+    assert "Tea, 2026" in (await visitor.presses("Report for 2026", await visitor.reads("/tea"))).said
+    for address in ("/tea/2031", "/tea/2026-13", "/tea/report?period=1+december+to+2+december"):
+        assert (await visitor.reads(address)).status == 404
+
+    await says(ana, "/report schedule year receiver:board@example.org", '/report write "All is well."')
+    await site.settles()
+    (letter,) = site.letters.take()
+    said = " ".join(text_of(letter).split())
+    assert (letter["To"], letter["Subject"]) == ("board@example.org", "Report: Tea, 2026")
+    assert all(
+        text in said for text in ("2 decisions.", "Voted: 83 %.", "All is well.", "/tea/report?period=2026")
+    )
+    assert not any(word in said for word in ("treasurer", "lawyer", "Lawsuit"))
+    assert "board@" not in (await visitor.reads("/tea/record.json")).text
+
+
+async def test_we_asked_you_said_we_did(site: Site) -> None:
+    world = site.world
+    ana, ben, cleo, dan = await seated(world, ana=GOVERNMENT, ben=GOVERNMENT, cleo=CIVIL, dan=CIVIL)
+    await says(ana, "/group set address:tea public:yes")
+    await world.passes(days=4)
+    await says(ana, '/call "Our draft" asks:comments parts:"Scope | Fees"')
+    await says(ben, '/comment P-1.2 "<b>Too high</b>"')
+    await says(cleo, '/comment P-1.1 "Too wide"', '/comment P-1.2 "Why any?"')
+    await says(dan, '/comment P-1.1 "Buy pills"')
+    await says(
+        ana, '/objection answer O-1 "We halved them." changes', '/objection answer O-2 "It has to be." stays'
+    )
+    await says(ana, '/objection hide O-4 "Spam"')
+
+    visitor = site.visitor()
+    report = await visitor.reads("/tea/2026")
+    assert "Our draft 3 comments. Answered: 2. Led to a change: 1. Still waiting: 1." in report.said
+    table = await visitor.presses("Our draft", report)
+    assert (
+        table.said
+        == (await visitor.presses("We asked, you said, we did", await visitor.reads("/tea/P-1"))).said
+    )
+    assert "1 Scope cleo on part 1: Too wide The text stays. It has to be." in table.said
+    assert "<b>Too high</b> The text changes. We halved them." in table.said
+    assert "Why any? No answer yet." in table.said
+    assert "pills" not in table.text
+    assert "1 comment is hidden" in table.said
+    assert "We halved them." in (await visitor.reads("/tea/answers.csv?poll=P-1")).text
+    await ben.says("/poll P-1")
+    assert "We halved them." in (await ben.presses("We asked, you said, we did")).text
