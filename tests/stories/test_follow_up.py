@@ -69,7 +69,7 @@ async def test_thirty_parts_in_one_window(world: World) -> None:
 
 async def test_actions_speak_for_themselves(world: World) -> None:
     ana, ben, cleo = await adopted(world, range(1, 9))
-    assert (await ana.says('/action "Draft it" @ben due:"10 december" D-1.7')).ok
+    assert (await ana.says('/action "Draft it" @ben due:"10 december" decision:D-1.7')).ok
     assert (await ana.says('/action "Translate it" @cleo poll:P-1 part:7')).ok
     assert (await ana.says('/action "A slip" poll:P-1.2')).ok
     await ana.presses("Undo")
@@ -135,7 +135,6 @@ UPDATES = (
 async def test_icanns_17_recommendations_over_11_updates(world: World) -> None:
     ana, ben, _ = await adopted(world, RECOMMENDATIONS)
     await ana.says("/digest schedule never")
-    await ana.says("/digest schedule never to:channel")
     for quarter, update in enumerate(UPDATES):
         await world.passes_until(datetime(2027 + quarter // 4, quarter % 4 * 3 + 2, 15, tzinfo=UTC))
         assert (await ana.says(f'/decision status D-1 "{update}"')).ok

@@ -31,9 +31,9 @@ async def says(actor: Actor, *lines: str, channel: str = "#main") -> None:
 
 
 async def three(world: World) -> list[Actor]:
-    """Without weekly posts: time passes faster."""
+    """Without digests: time passes faster."""
     ana, *others = await seated(world, ana=GOVERNMENT, ben=PRIVATE, cleo=CIVIL)
-    await says(ana, "/digest schedule never", "/digest schedule never to:channel")
+    await says(ana, "/digest schedule never")
     return [ana, *others]
 
 
@@ -48,7 +48,8 @@ async def window(actor: Actor, label: str) -> Form:
     {
         "2026": "2026", "last year": "2026", "2027年": "2027", "july to september": "2027-q3", "jul-sep 2026": "2026-q3",
         "Q3": "2027-q3", "last quarter": "2027-q3", "juillet à septembre": "2027-q3", "7月到9月": "2027-q3",
-        "december": "2026-12", "november to february": "2026-11-01..2027-02-28", "2025-2026": "2025-01-01..2026-12-31",
+        "december": "2026-12",
+        "november to february": "2026-11-01..2027-02-28", "2025-2026": "2025-01-01..2026-12-31",
         "1 july to today": "2027-07-01..2027-10-05", "since march": "2027-03-01..2027-10-05",
     }.items(),
 )  # fmt: skip
@@ -67,7 +68,7 @@ async def test_a_report_counts_its_period_and_no_other(world: World) -> None:
     await says(ana, '/objection answer O-1 "One spoon" stays')
     await says(cleo, "/objection accept O-1")
     await world.passes(days=14)
-    await says(ana, "/decision status D-1 done", '/action "Buy milk" @ben due:tomorrow D-2 line:"C5 Trust"')
+    await says(ana, "/decision status D-1 done", '/action "Buy milk" @ben due:tomorrow decision:D-2 line:"C5 Trust"')
     await says(
         ana, '/action "Print it" line:"c5 trust"', "/action done A-2", "/member add @dan @eve government"
     )
