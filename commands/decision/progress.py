@@ -3,7 +3,9 @@ asked each quarter."""
 
 from __future__ import annotations
 
+import re
 from collections import Counter
+from contextlib import suppress
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from datetime import datetime
@@ -17,7 +19,7 @@ from bot.feature import ActionChanged, Call, passes
 from bot.parse.tokenizer import part_of, split_words
 from bot.people import Role, Stage
 from bot.record.chain import Canonical
-from bot.refusals import Refusal, malformed
+from bot.refusals import Refusal, WindowNeeded, malformed
 from bot.reports import Item, ReportContext
 from bot.text import Text, verbatim
 from bot.text.phrases import labelled
@@ -28,7 +30,7 @@ from commands.decision.rules import FOLLOW_UP_EVERY
 from commands.decision.work import (
     LABELS,
     OTHERS,
-    WHICH_PARTS,
+    
     WHOLE,
     History,
     Progress,
@@ -132,9 +134,7 @@ def buttons(call: Call[Session], decision: Decision) -> tuple[Button, ...]:
 def status(call: Call[Session], command: Status) -> Reply:
     whole = may_follow_up(call, command.decision)
     history = history_of(call.tx, whole)
-    said, note = command.state, command.note
-    if history.titles and not command.decision.part:
-        said, note = _with_loose_numbers(call, said, note)
+    said, note = _as_meant(call, command, has_parts=bool(history.titles) and not command.decision.part)
     before = history.progress(call.at)
     states = _states_by_part(command.decision, history, before, said)
     seq = _write(call, whole, states, note)
@@ -145,21 +145,23 @@ def status(call: Call[Session], command: Status) -> Reply:
     return Reply((*views.saved(whole, history, now, note, is_new=bool(states)), offered))
 
 
-def _with_loose_numbers(call: Call[Session], said: Said, note: str) -> tuple[Said, str]:
-    """In `done 16, 17 by the board` the numbers are no note. Raises Refusal where they cannot be read: else all parts
-    would be done."""
-    line, words = call.request.line, note.split(" ")
-    is_quoted = any(word.value == note for word in split_words(line) if word.quoted or word.name)
-    if not line or is_quoted or not (note[:1].isdigit() or note[:1] in ("=", "|", ",")):
+def _as_meant(call: Call[Session], command: Status, *, has_parts: bool) -> tuple[Said, str]:
+    """The states and the note of a line without quotes: in `done 16, 17 by the board` the numbers are no note. The
+    window opens for `not done` and `done except 3`."""
+    said, note, line = command.state, command.note, call.request.line
+    if not line or not note or any((word.value or word.text) == note for word in split_words(line) if word.quoted or word.name):
         return said, note
-    first = call.request.given.get("state") or " | ".join(f"{state} {which}" for state, which in said)
-    for end in range(min(len(words), _LONGEST), 0, -1):
-        rest = " ".join(words[end:])
-        try:
-            return read_states(" ".join((first, *words[:end]))), rest
-        except ValueError:
-            continue
-    raise malformed("state", WHICH_PARTS)
+    if not " ".join(line.split()).endswith(" ".join(note.split())):
+        raise WindowNeeded(Status.path)
+    if not has_parts:
+        return said, note
+    first, words = " | ".join(f"{state} {which}".strip() for state, which in said), note.split(" ")
+    for end in range(min(len(words), _LONGEST), -1, -1):
+        with suppress(ValueError):
+            longer = read_states(" ".join((first, *words[:end])))
+            if all(which for _, which in longer) and not re.match(r"[\d=|,]", " ".join(words[end:])):
+                return longer, " ".join(words[end:])
+    raise WindowNeeded(Status.path)
 
 
 def _states_by_part(decision: Decision, history: History, before: Progress, said: Said) -> dict[str, Work]:

@@ -60,7 +60,7 @@ _STATES: Final = Choice(
 
 NOTHING_NEW: Final = "nothing new"
 OTHERS: Final = "others"
-WHICH_PARTS: Final = Text("Which parts? Write numbers, such as 2, 5, 12 to 15.")
+_WHICH_PARTS: Final = Text("Which parts? Write numbers, such as 2, 5, 12 to 15.")
 Said = tuple[tuple[Work, str], ...]
 """Each state with its parts as they were typed, or `OTHERS`, or nothing for the whole. Empty: there is nothing new."""
 _UNCHANGED: Final = one_of("nothing new, unchanged, no change, no news")
@@ -79,7 +79,7 @@ def read_states(typed: str) -> Said:
         return ()
     said = tuple(_read_item(item.strip()) for item in pattern(_ITEMS).split(typed) if item.strip())
     if not said or (len(said) > 1 and not all(which for _, which in said)):
-        raise Misread(WHICH_PARTS)
+        raise Misread(_WHICH_PARTS)
     if sum(which == OTHERS for _, which in said) > 1:
         raise Misread(Text("Only one state can be for the others."))
     return said
@@ -96,7 +96,7 @@ def _read_item(item: str) -> tuple[Work, str]:
             if state and (parts := _read_parts(which)):
                 return Work(state), parts
             if state and gap[0].strip():
-                raise Misread(WHICH_PARTS)
+                raise Misread(_WHICH_PARTS)
     word = re.sub(r"[=:].*|\s\d.*", "", item, flags=re.DOTALL).strip()
     raise Misread(
         Text("“{typed}” is no state. Write done, under way, passed on or stopped.", typed=word or item)

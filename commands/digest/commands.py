@@ -67,7 +67,7 @@ class Schedule(Command):
 
 class Now(Command):
     path = "digest now"
-    also = ("manage digest",)
+    also = ("manage digest", "digest show")
     menu = Menu.MORE
     managed = Text("Digest")
     title = Text("This week")

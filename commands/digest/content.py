@@ -10,8 +10,8 @@ from bot.blocks import Button
 from bot.feature import Registry
 from bot.frozen import frozen
 from bot.people import Group
-from bot.reports import Item, ReportContext, Section
 from bot.record.published import Fingerprint
+from bot.reports import Item, ReportContext, Section
 from bot.text import Arg, Link, Text, Words
 from bot.text.phrases import sentence
 from storage import outbox, record

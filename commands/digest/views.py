@@ -8,8 +8,6 @@ from bot.blocks import Block, Button, Buttons, Heading, Paragraph, Small, button
 from bot.moments.rhythm import Rhythm
 from bot.text import Bold, Text, Words
 from bot.text.phrases import labelled, lines
-from commands.digest.commands import Audience
-from bot.text.seat_words import stakeholder_words
 from commands.digest.content import Line, Lines, Week
 
 _DECIDED, _UNDECIDED = Text("Decided"), Text("Not decided")

@@ -54,7 +54,7 @@ class Every(StrEnum):
 
 class Schedule(Command):
     path = "report schedule"
-    also = ("report set",)
+    also = ("report set", "report every")
     menu = Menu.MANAGE
     title, submit = Text("Report"), Text("Save")
     about = Text("Set who gets a report, and how often")

@@ -328,7 +328,9 @@ def _message(context: MessageContext[Session], *, is_own: bool) -> View:
         Paragraph(lines(*content.summary(counted))),
         *views.answers(report),
     ]
-    blocks += views.labels(content.by_label(counted), counted.until)
+    # What a public group did in private stays private, and so does a label that only such actions have.
+    labels = [each for each in content.by_label(counted) if each[-1].opened_at >= (group.public_from or ALWAYS)]
+    blocks += views.labels(labels, counted.until)
     address, web = ChannelRef.parse(context.address), context.registry.web
     if is_own:
         blocks.append(Buttons((views.read(group, report.period, Text("Read report")),)))

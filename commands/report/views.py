@@ -172,7 +172,7 @@ def not_over(at: datetime, zone: str) -> Words:
 def goes_to(receiver: str, *, is_public: bool) -> Words:
     text = Text("The numbers are added. Members read it.")
     if receiver:
-        text = Text("The numbers are added. Members and {receiver} read it.", receiver=receiver)
+        text = Text("Numbers and labels are added. Members and {receiver} read it.", receiver=receiver)
     return (
         Text("{word} {text}", word=text, text=Text("It is on your public page, too.")) if is_public else text
     )

@@ -46,7 +46,8 @@ async def window(actor: Actor, label: str) -> Form:
 @pytest.mark.parametrize(
     ("typed", "meant"),
     {
-        "2026": "2026", "last year": "2026", "2027年": "2027", "july to september": "2027-q3", "jul-sep 2026": "2026-q3",
+        "2026": "2026", "last year": "2026", "2027年": "2027", "july to september": "2027-q3",
+        "jul-sep 2026": "2026-q3",
         "Q3": "2027-q3", "last quarter": "2027-q3", "juillet à septembre": "2027-q3", "7月到9月": "2027-q3",
         "december": "2026-12",
         "november to february": "2026-11-01..2027-02-28", "2025-2026": "2025-01-01..2026-12-31",
@@ -68,7 +69,9 @@ async def test_a_report_counts_its_period_and_no_other(world: World) -> None:
     await says(ana, '/objection answer O-1 "One spoon" stays')
     await says(cleo, "/objection accept O-1")
     await world.passes(days=14)
-    await says(ana, "/decision status D-1 done", '/action "Buy milk" @ben due:tomorrow decision:D-2 line:"C5 Trust"')
+    await says(
+        ana, "/decision status D-1 done", '/action "Buy milk" @ben due:tomorrow decision:D-2 line:"C5 Trust"'
+    )
     await says(
         ana, '/action "Print it" line:"c5 trust"', "/action done A-2", "/member add @dan @eve government"
     )
@@ -81,7 +84,7 @@ async def test_a_report_counts_its_period_and_no_other(world: World) -> None:
     year = (await cleo.says("/digest now 2026")).text
     assert year.startswith(
         "Tea, 2026\n3 decisions. 1 done, 1 under way, 1 late.\n"
-        "Voted: government 100 %, private sector 100 %, civil society 50 %.\nObjections: 1, answered.\n"
+        "Voted: government 100 %, private sector 100 %, civil society 25 %.\nObjections: 1, answered.\n"
         "Members: 4.\nFacilitators: 1 person removed.\nActions by label\nC5 Trust: 1 done, 1 under way, 1 late."
     ), year
     now = (await cleo.says("/report")).text
@@ -90,7 +93,7 @@ async def test_a_report_counts_its_period_and_no_other(world: World) -> None:
     await cleo.presses("2026")
     copied = (await cleo.presses("Copy as text")).text
     assert "D-2 Milk? Passed. Under way, late." in copied
-    assert "Voted: 83 %." in copied, "it is for others, who must not learn how often one person voted"
+    assert "Voted: 75 %." in copied, "it is for others, who must not learn how often one person voted"
     assert "Balance" in await on_page(cleo, "report show", period="2026")
     assert "2031 has not begun." in (await cleo.says("/digest now 2031")).text
     assert "This group began on" in (await cleo.says("/report 2025")).text

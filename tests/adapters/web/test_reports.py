@@ -18,7 +18,9 @@ async def test_the_public_and_a_receiver_learn_nothing_of_private_times_and_sing
             await says(each, "/vote yes")
         await world.passes(days=4)
         if "Dismiss" in question:
-            await says(ana, '/action "Call a lawyer" decision:D-1 line:Lawsuit', '/report write "We have a secret."')
+            await says(
+                ana, '/action "Call a lawyer" decision:D-1 line:Lawsuit', '/report write "We have a secret."'
+            )
             await says(ana, "/group set address:tea public:yes")
             await world.passes(days=4)
     assert "government 100 %, civil society 0 %" in (await ana.says("/report 2026")).text
