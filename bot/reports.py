@@ -6,15 +6,17 @@ These ask every feature, and know none of them. All pass through these types.
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
-from datetime import datetime
+from datetime import UTC, datetime
 from enum import StrEnum
-from typing import Any, Generic
+from typing import Any, Final, Generic
 
 from bot.blocks import Button
 from bot.frozen import frozen
 from bot.people import Group
 from bot.ports import T
 from bot.text import Words
+
+ALWAYS: Final = datetime(1970, 1, 1, tzinfo=UTC)
 
 
 class Section(StrEnum):
@@ -64,8 +66,10 @@ class ReportContext(Generic[T]):
     coordinates: bool
     person: int | None = None
     """The id of the reader, if it is for one person."""
-    begins: datetime | None = None
-    """For a reader outside the group (`Call.begins`): they know of nothing that began earlier. None: a member reads."""
+    is_outside: bool = False
+    """Whether the reader is outside the group. They learn nothing of a small stakeholder group."""
+    begins: datetime = ALWAYS
+    """The reader knows of nothing that began earlier (`Call.begins`)."""
     platform: str = ""
     """Where it is read, if it is for a channel."""
 

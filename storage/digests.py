@@ -30,7 +30,7 @@ class Digest(Model):
     told_from: datetime = moment()
     told_at: datetime = moment()
     sent: int
-    receiver: KeptText = Field(default="", sa_column_kwargs={"server_default": ""})
+    sent_to: KeptText = Field(default="", sa_column_kwargs={"server_default": ""})
     """Of a report: the key of a group, or an e-mail address."""
     questions: KeptText = Field(default="", sa_column_kwargs={"server_default": ""})
     """Those of the receiver, one per line."""
@@ -52,7 +52,7 @@ def add(
     before = at - datetime.resolution
     tx.write_new(
         _ADD, key=key, group_id=group_id, audience=audience, rule=rule, starts_at=at, due_at=due_at, told_from=before,
-        told_at=before, sent=0, receiver="", questions="",
+        told_at=before, sent=0, sent_to="", questions="",
     )  # fmt: skip
 
 
@@ -88,7 +88,7 @@ def count(digest_id: int) -> Statement:
 
 @writes
 def set_receiver(digest_id: int, receiver: str, questions: str) -> Statement:
-    return sa.update(DIGEST).where(DIGEST.c.id == digest_id).values(receiver=receiver, questions=questions)
+    return sa.update(DIGEST).where(DIGEST.c.id == digest_id).values(sent_to=receiver, questions=questions)
 
 
 @writes

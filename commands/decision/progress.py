@@ -5,8 +5,8 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from contextlib import suppress
 from collections.abc import Iterable, Mapping
+from contextlib import suppress
 from dataclasses import replace
 from datetime import datetime
 from typing import Any, Final
@@ -30,7 +30,6 @@ from commands.decision.rules import FOLLOW_UP_EVERY
 from commands.decision.work import (
     LABELS,
     OTHERS,
-    
     WHOLE,
     History,
     Progress,
@@ -41,7 +40,6 @@ from commands.decision.work import (
 from commands.poll.api import results
 from commands.poll.api.results import Outcome, part_lists
 from storage import news, outbox, record
-from storage.db.base import ALWAYS
 from storage.groups import groups, people, seats
 from storage.polls import decisions, over, progress
 from storage.polls.decisions import Decision, DecisionState
@@ -149,7 +147,11 @@ def _as_meant(call: Call[Session], command: Status, *, has_parts: bool) -> tuple
     """The states and the note of a line without quotes: in `done 16, 17 by the board` the numbers are no note. The
     window opens for `not done` and `done except 3`."""
     said, note, line = command.state, command.note, call.request.line
-    if not line or not note or any((word.value or word.text) == note for word in split_words(line) if word.quoted or word.name):
+    if (
+        not line
+        or not note
+        or any((word.value or word.text) == note for word in split_words(line) if word.quoted or word.name)
+    ):
         return said, note
     if not " ".join(line.split()).endswith(" ".join(note.split())):
         raise WindowNeeded(Status.path)
@@ -305,10 +307,8 @@ def questions(call: Call[Session]) -> Iterable[Need]:
 
 def _in_period(context: ReportContext[Session]) -> Iterable[tuple[Decision, Outcome, Progress]]:
     """The decisions of that time, and earlier ones that were open or changed in it. Each as it was at its end."""
-    tx, public = context.tx, context.begins is not None
-    for row in over.decided_between(
-        tx, context.group.id, context.since, context.until, context.begins or ALWAYS
-    ):
+    tx, public = context.tx, context.is_outside
+    for row in over.decided_between(tx, context.group.id, context.since, context.until, context.begins):
         assert row.decision is not None
         history = history_of(tx, row.decision)
         then = history.progress(context.until)

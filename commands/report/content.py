@@ -9,7 +9,7 @@ from datetime import datetime
 
 from bot.feature import Registry
 from bot.people import Group
-from bot.reports import Item, ReportContext, Section, Share
+from bot.reports import ALWAYS, Item, ReportContext, Section, Share
 from bot.text import Words
 from commands.poll.api import results
 from commands.report import views
@@ -17,7 +17,6 @@ from commands.report.periods import Period
 from commands.report.views import Heard, Turnout
 from storage import record, reports
 from storage.actions import Action
-from storage.db.base import ALWAYS
 from storage.polls import comments, over
 from storage.session import Session
 
@@ -25,25 +24,21 @@ Context = ReportContext[Session]
 
 
 def context_of(
-    registry: Registry[Session],
-    tx: Session,
-    group: Group,
-    period: Period,
-    at: datetime,
-    begins: datetime | None,
-) -> Context:
-    """Its last moment is `at` at the latest. `begins`: for a reader outside the group."""
+    registry: Registry[Session], tx: Session, group: Group, period: Period, at: datetime, *, is_outside: bool,
+    begins: datetime = ALWAYS,
+) -> Context:  # fmt: skip
+    """Its last moment is `at` at the latest."""
     since, until = (
         each - datetime.resolution for each in (period.begins(group.zone), period.ends(group.zone))
     )
     return ReportContext(
         registry=registry, tx=tx, at=at, group=group, since=since, until=min(until, at), coordinates=False,
-        begins=begins,
+        is_outside=is_outside, begins=begins,
     )  # fmt: skip
 
 
 def _span(context: Context) -> tuple[Session, int, datetime, datetime, datetime]:
-    return context.tx, context.group.id, context.since, context.until, context.begins or ALWAYS
+    return context.tx, context.group.id, context.since, context.until, context.begins
 
 
 def items(context: Context, section: Section) -> list[Item]:
@@ -70,7 +65,7 @@ def _turnout(context: Context) -> list[Turnout]:
     would tell how often one person voted."""
     voted, could, people = Counter[str](), Counter[str](), Counter[str]()
     for row in over.closed_between(*_span(context)):
-        result = results.outcome_of(context.tx, row, public=context.begins is not None).result
+        result = results.outcome_of(context.tx, row, public=context.is_outside).result
         for line in (result.lines or (result.overall,)) if result else ():
             name = line.stakeholder or ""
             voted[name] += line.voted
@@ -78,7 +73,7 @@ def _turnout(context: Context) -> list[Turnout]:
             people[name] = min(people[name] or line.seats, line.seats or people[name])
     names = [name for name in could if could[name]]
     together: list[str] = [name for name in names if not name]
-    if context.begins is not None:
+    if context.is_outside:
         by_size = sorted(names, key=people.__getitem__)
         together += by_size[: results.how_many_joined([people[name] for name in by_size])]
     alone = [Turnout(name, voted[name], could[name]) for name in names if name not in together]
@@ -89,9 +84,9 @@ def _turnout(context: Context) -> list[Turnout]:
 def _powers(context: Context) -> Iterable[Words]:
     """What was taken back in the same period does not count."""
     powers = {kind: power for feature in context.registry.features for kind, power in feature.powers.items()}
-    hidden = record.hidden(context.tx, context.group.id, context.begins) if context.begins else set[str]()
+    hidden = record.hidden(context.tx, context.group.id, context.begins)
     used: list[tuple[str, str]] = []
-    since = max(context.since, context.begins or ALWAYS)
+    since = max(context.since, context.begins)
     for kind, subject in reports.deeds(context.tx, context.group.id, since, context.until):
         if kind in powers and (subject not in hidden or subject.startswith("#")):
             used.append((kind, subject))

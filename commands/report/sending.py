@@ -21,6 +21,7 @@ from bot.parse.tokenizer import split_list, split_words
 from bot.people import Group, Stage
 from bot.ports import NewAddresses
 from bot.refusals import Refusal, WindowNeeded, malformed
+from bot.reports import ALWAYS
 from bot.text import Plural, Text, Words, verbatim
 from bot.text.phrases import labelled, lines, of_group
 from bot.text.vocabulary import one_of
@@ -30,7 +31,6 @@ from commands.report.periods import Period, day_of
 from commands.report.show import period_of, written
 from commands.report.views import Written
 from storage import digests, news, outbox, record, reports
-from storage.db.base import ALWAYS
 from storage.digests import Digest
 from storage.groups import groups, page, people, seats
 from storage.session import Session
@@ -83,9 +83,9 @@ def schedule(call: Call[Session], command: Schedule) -> Reply:
     tx, group, rule, before = call.tx, call.group, RULES[command.every], _settings(call.tx, call.group.id)
     # The window shows what there is, so an empty field there takes it away. A line keeps what it does not name.
     kept = None if call.request.door is Door.FORM else before
-    receiver = kept.receiver if kept else ""
+    receiver = kept.sent_to if kept else ""
     if command.receiver is not None:
-        receiver = _read_receiver(call, command.receiver, before.receiver if before else "")
+        receiver = _read_receiver(call, command.receiver, before.sent_to if before else "")
     questions = (
         (kept.questions if kept else "") if command.questions is None else _read_questions(command.questions)
     )
@@ -153,7 +153,7 @@ def settings_window(call: Call[Session], known: Mapping[str, Any], form: Form) -
     if settings is None:
         return form.filled({"every": Every.NEVER})
     every = next(every for every, rule in RULES.items() if rule == settings.rule)
-    receiver = _receiver_name(call.tx, settings.receiver)
+    receiver = _receiver_name(call.tx, settings.sent_to)
     return form.filled({"every": every, "receiver": receiver, "questions": settings.questions})
 
 
@@ -187,7 +187,7 @@ def needs(call: Call[Session]) -> Iterable[Need]:
     """For the inbox of facilitators."""
     for settings in digests.owed_reports(call.tx, call.person.id) if call.person.id is not None else ():
         group = people.group_of(call.tx, settings.group_id)
-        period, receiver = _owed(settings, group.zone), _receiver_name(call.tx, settings.receiver)
+        period, receiver = _owed(settings, group.zone), _receiver_name(call.tx, settings.sent_to)
         assert period is not None, "it was looked for"
         when = period.words(group.zone)
         text: Words = labelled(Text("A report is due:"), when)
@@ -223,7 +223,7 @@ def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
     settings = _settings(call.tx, call.group.id)
     period = _period_to_write(call, known.get("period", ""), settings)
     asked, receiver = (
-        (settings.questions, _receiver_name(call.tx, settings.receiver)) if settings else ("", "")
+        (settings.questions, _receiver_name(call.tx, settings.sent_to)) if settings else ("", "")
     )
     questions, shown = asked.splitlines(), {field.name: field for field in form.fields}
     texts = [
@@ -248,7 +248,7 @@ def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
 
 def write(call: Call[Session], command: Write) -> Reply:
     tx, group, settings = call.tx, call.group, _settings(call.tx, call.group.id)
-    asked, receiver = (settings.questions, settings.receiver) if settings else ("", "")
+    asked, receiver = (settings.questions, settings.sent_to) if settings else ("", "")
     shown_period, _, shown_questions = command.asked.partition(" ")
     period = _period_to_write(call, command.period or shown_period, settings)
     questions, answers = (
@@ -319,7 +319,7 @@ def _message(context: MessageContext[Session], *, is_own: bool) -> View:
     tx, (group_id, seq) = context.tx, map(int, context.subject.split("/"))
     group = people.group_of(tx, group_id)
     report: Written = written(tx, group_id, reports.sent(tx, group_id, ALWAYS, 1, seq + 1)[0])
-    counted = content.context_of(context.registry, tx, group, report.period, report.at, ALWAYS)
+    counted = content.context_of(context.registry, tx, group, report.period, report.at, is_outside=True)
     title, small = views.title(group, report.period), [views.sent_by(report, group.zone)]
     if report.period.ends(group.zone) > report.at:
         small.append(views.not_over(report.at, group.zone))
@@ -329,7 +329,9 @@ def _message(context: MessageContext[Session], *, is_own: bool) -> View:
         *views.answers(report),
     ]
     # What a public group did in private stays private, and so does a label that only such actions have.
-    labels = [each for each in content.by_label(counted) if each[-1].opened_at >= (group.public_from or ALWAYS)]
+    labels = [
+        each for each in content.by_label(counted) if each[-1].opened_at >= (group.public_from or ALWAYS)
+    ]
     blocks += views.labels(labels, counted.until)
     address, web = ChannelRef.parse(context.address), context.registry.web
     if is_own:

@@ -22,7 +22,6 @@ from commands.report.periods import Period, day_of, read_period
 from commands.report.views import Written
 from storage import reports
 from storage.actions import Action
-from storage.db.base import ALWAYS
 from storage.groups import groups, seats
 from storage.session import Session
 
@@ -59,9 +58,10 @@ def written(tx: Session, group_id: int, sent: reports.Sent) -> Written:
 def show(call: Call[Session], command: Show) -> Reply:
     tx, group = call.tx, call.group
     period = period_of(call, command.period or str(day_of(call.at, group.zone).year))
-    # The text is copied for people outside.
-    begins = call.begins if call.is_outside else ALWAYS if command.plain else None
-    context = content.context_of(call.registry, tx, group, period, call.at, begins)
+    is_outside = call.is_outside or command.plain  # The text is copied for others.
+    context = content.context_of(
+        call.registry, tx, group, period, call.at, is_outside=is_outside, begins=call.begins
+    )
     every = [written(tx, group.id, each) for each in reports.sent(tx, group.id, call.begins, MOST_WRITTEN)]
     own = next((each for each in every if each.period == period), None)
     numbers = Paragraph(lines(*content.summary(context)))
@@ -151,7 +151,9 @@ def balance(call: Call[Session], command: Balance) -> Reply:
     if command.period:
         period = period_of(call, command.period)
         title = Text("{title}", title=period.words(group.zone))
-    shares = content.shares(content.context_of(call.registry, call.tx, group, period, call.at, None))
+    shares = content.shares(
+        content.context_of(call.registry, call.tx, group, period, call.at, is_outside=False)
+    )
     whole = Buttons((views.read(group, period, Text("Whole report")),))
     return Reply(
         (Heading(Text("Balance")), Paragraph(title), views.balance(_stakeholders(call), shares), whole)

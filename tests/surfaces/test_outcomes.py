@@ -116,9 +116,12 @@ async def test_the_small_windows_of_a_decision(world: World) -> None:
     await world.passes(days=7)
     await ana.says("/poll show P-1")
     windows = {
-        "Carried out": [
-            "How far is it?*: <menu: Planned; Under way; Done; Reported; Stopped>",
-            "What was done?: <long>",
+        "Follow-up": [
+            "= Follow-up",
+            "Adopt the draft on rural access?",
+            "How far is it?*: <menu: Done; Under way; Passed on; Stopped; Not started>",
+            "What happened?: <long>",
+            "> Save",
         ],
         "Set review date": ["When?*: <day>"],
         "Replace": ["Which decision replaces it?*: <menu: D-2 Adopt the second draft? Passed.>"],

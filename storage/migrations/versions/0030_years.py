@@ -70,5 +70,5 @@ def follow_up_and_reports() -> None:
     op.add_column("decision", sa.Column("follow_up_at", UtcDateTime(), nullable=True))
     op.create_index("ix_decision_follow_up", "decision", ["group_id", "follow_up_at"])
     op.create_index("ix_action_poll", "action", ["group_id", "poll"])
-    for column in ("receiver", "questions"):
+    for column in ("sent_to", "questions"):
         op.add_column("digest", sa.Column(column, sa.String(), server_default="", nullable=False))
