@@ -227,20 +227,20 @@ def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
         value = next((each.value for each, _ in known.get("state", ())), "")
         asked = replace(state, input=Input.MENU, choices=choices, value=value, hint=None)
         return replace(form, question=verbatim(decision.question), fields=(asked, *others))
+    now = history.progress(call.at)
     typed = dict(item.strip().partition("=")[::2] for item in state.value.split("|"))
     fields = (
         Field(
             f"state {each}=",
             LABELS[each],
             value=typed.get(each, ""),
-            hint=None if place else Text("Numbers, such as 2, 5, 12 to 15."),
+            hint=views.hint(history, now, each),
             fault=None if place else state.fault,
             most=400,
         )
         for place, each in enumerate((Work.DONE, Work.UNDER_WAY, Work.PASSED_ON, Work.STOPPED))
     )
-    question = views.by_state(history, history.progress(call.at))
-    return replace(form, question=question, fields=(*fields, *others), faults=())
+    return replace(form, question=verbatim(decision.question), fields=(*fields, *others), faults=())
 
 
 # Somebody is asked

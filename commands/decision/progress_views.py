@@ -23,6 +23,7 @@ from storage.polls.decisions import Decision
 
 MOST_LATE: Final = 5
 """Late actions that are named in a chat."""
+LONGEST_HINT: Final = 45
 _NOTHING: Final = verbatim("")
 
 
@@ -96,7 +97,7 @@ def _numbers(history: History, numbers: Sequence[str]) -> Words:
     return _with_commas(map(verbatim, part_lists.write_numbers(numbers, [*history.titles])))
 
 
-def by_state(history: History, now: Progress) -> Words:
+def _by_state(history: History, now: Progress) -> Words:
     """A line for each state: "5 done: 16–18, 30, 31"."""
     return lines(
         *(
@@ -110,7 +111,7 @@ def by_state(history: History, now: Progress) -> Words:
 def summary(history: History, now: Progress) -> Paragraph:
     """How far it is, what is late, and the last note."""
     if len(now.parts) > 1:
-        texts, note = [by_state(history, now)], now.note
+        texts, note = [_by_state(history, now)], now.note
     else:
         texts, note = [labelled(Text("Follow-up:"), LABELS[now.state])], now.note
         if WHOLE not in now.parts:  # One part of several.
@@ -125,6 +126,14 @@ def _late(number: str, action: Action) -> Words:
     assert action.due_at is not None, "it is late"
     who = Text("{owners}, due {due}.", owners=action.owners, due=Due(action.due_at, action.zone))
     return Text("{part}. {who}", part=number, who=who) if number else who
+
+
+def hint(history: History, now: Progress, state: Work) -> Words | None:
+    """Below a field of the window, which has room for 100 characters: the parts that are so already."""
+    numbers = now.numbers(state)
+    if numbers and len(", ".join(part_lists.write_numbers(numbers, [*history.titles]))) <= LONGEST_HINT:
+        return Text("So far: {parts}. Write only what has changed.", parts=_numbers(history, numbers))
+    return Text("Numbers, such as 2, 5, 12 to 15.") if state is Work.DONE else None
 
 
 def saved(whole: Decision, history: History, now: Progress, note: str, *, is_new: bool) -> tuple[Block, ...]:

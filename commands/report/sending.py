@@ -45,7 +45,8 @@ AGAIN: Final = timedelta(days=7)
 """A report that is late is asked for so often."""
 MOST_A_DAY: Final = 3
 """Reports of one group. Others read them, who are not in it."""
-LONGEST_QUESTION, LONGEST_LABEL = 200, 45
+LONGEST_QUESTION, LONGEST_LABEL = 140, 45
+"""Characters. On Discord a question goes on below its field, where there is room for 100 more."""
 _NONE: Final = one_of("nobody, none, no one, no, nothing")
 
 
@@ -219,7 +220,7 @@ def _mark(questions: str) -> str:
 
 
 def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
-    """A field for each question of the receiver. A label has room for a short one, so long ones stand above."""
+    """A field for each question of the receiver."""
     settings = _settings(call.tx, call.group.id)
     period = _period_to_write(call, known.get("period", ""), settings)
     asked, receiver = (
