@@ -219,6 +219,14 @@ def _mark(questions: str) -> str:
     return sha256(questions.encode()).hexdigest()[:8]
 
 
+def _label(question: str, *, is_page: bool) -> tuple[Words, Words | None]:
+    """The label of its field, and what goes on below."""
+    if is_page or len(question) <= LONGEST_LABEL:
+        return verbatim(question), None
+    end = max(question.rfind(" ", 0, LONGEST_LABEL), len(question) - 99, 1)
+    return verbatim(f"{question[:end]}…"), verbatim(f"…{question[end:].lstrip()}")
+
+
 def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
     """A field for each question of the receiver."""
     settings = _settings(call.tx, call.group.id)
@@ -231,16 +239,13 @@ def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
         views.title(call.group, period),
         views.goes_to(receiver, is_public=call.group.public_from is not None),
     ]
-    labels: list[Words] = [*map(verbatim, questions)] or [Text("What do you want to add?")]
-    if any(len(each) > LONGEST_LABEL for each in questions):
-        texts += (Text("{number}. {label}", number=n, label=each) for n, each in enumerate(questions, 1))
-        labels = [Text("Answer {n}", n=n) for n in range(1, len(questions) + 1)]
+    labels = [_label(each, is_page=call.account.platform == MAILED) for each in questions]
     fields = tuple(
         Field(
-            name, label, Input.LONG, required=True, value=known.get(name, ""), most=1500,
+            name, label, Input.LONG, required=True, hint=hint, value=known.get(name, ""), most=1500,
             fault=shown[name].fault if name in shown else None,
         )
-        for name, label in zip(ANSWERS, labels, strict=False)
+        for name, (label, hint) in zip(ANSWERS, labels or [(Text("What do you want to add?"), None)], strict=False)
     )  # fmt: skip
     return replace(
         form, question=lines(*texts), fields=fields, carries=(("asked", f"{period} {_mark(asked)}"),)
