@@ -118,16 +118,11 @@ def _read_receiver(call: Call[Session], typed: str, before: str) -> str:
     if typed == _receiver_name(call.tx, before):
         return before
     if "@" not in typed.lstrip("@"):
-        try:
-            other = call.registry.records["other group"].find(call, typed.lstrip("@"), False)
-        except Refusal as refusal:
-            raise malformed("receiver", refusal.text) from None
-        if not other.is_known:
-            text = Text(
-                "{group} does not know your group. Join it, or become a part of it.", group=other.group.name
-            )
-            raise malformed("receiver", text)
-        return str(other.group.key)
+        own = {each.id for each in groups.groups_of(call.tx, call.person.id or 0)} - {call.group.id}
+        for other in groups.called(call.tx, typed):
+            if other.id in own:
+                return other.key
+        raise malformed("receiver", Text("There is no such group."))
     if call.web is None or not call.web.mails:
         raise malformed("receiver", Text("This server cannot send e-mail yet. Ask the person who runs it."))
     try:
