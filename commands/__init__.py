@@ -20,7 +20,11 @@ from commands import (
     privacy,
     record,
     reminder,
+<<<<<<< HEAD
     request,
+=======
+    report,
+>>>>>>> next
     rota,
 )
 from storage.session import Session
@@ -42,6 +46,7 @@ FEATURES: tuple[Feature[Session], ...] = (
     family.feature,
     reminder.feature,
     meeting.feature,
+    report.feature,
     record.feature,
     place.feature,
 )

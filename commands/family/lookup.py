@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Sequence
 
 from bot.addresses import ChannelRef
@@ -17,6 +18,7 @@ from storage.groups import groups, people
 from storage.session import Session
 
 SUGGESTED = 25
+_ADDRESS = re.compile(r"(?:(?:https?://[^/]+)?/)?([a-z0-9-]{2,40})/?")
 
 
 def _known(call: Call[Session]) -> list[OtherGroup]:
@@ -41,10 +43,8 @@ def _known(call: Call[Session]) -> list[OtherGroup]:
 def find_group(call: Call[Session], typed: str, is_key: bool) -> OtherGroup:
     """By its name, or its page's address. Known groups come first: taking their name gets nobody their requests."""
     tx, name = call.tx, folded(typed)
-    address = typed.strip().rstrip("/").rpartition("/")[2].casefold()
-    on_page = (
-        groups.at(tx, str(ChannelRef("web", "", address))) if address.replace("-", "").isalnum() else None
-    )
+    page = _ADDRESS.fullmatch(typed.strip().casefold())
+    on_page = groups.at(tx, str(ChannelRef("web", "", page[1]))) if page else None
     known = _known(call) if call.seat_or_none else []
     found = [each for each in known if name == folded(each.group.name) or typed == each.group.key]
     if not found:

@@ -89,6 +89,10 @@ def may_choose(call: Call[Session], part: Poll) -> None:
     if part.part_of is None:
         raise Refusal(Text("Name one part of a text, such as P-1.2."))
     _must_be_free(call, part)
+    if (since := call.group.public_from) is not None and part.opens_at < since <= call.at:
+        raise Refusal(
+            Text("This text is not public, and a ranking would be. Use one of the wordings instead.")
+        )
     if not _proposed(call.tx, part):
         raise Refusal(Text("Nobody has proposed another wording for this part."))
 
@@ -162,6 +166,7 @@ def choose(call: Call[Session], command: Choose) -> Reply:
     subject = " ".join((part.key, _version(part), *(f"{each.number}:{each.text_seq}" for each in proposed)))
     ranking = asking.open_binding_poll(
         call, _in_group(call, question), purpose=PURPOSE, subject=subject, ranking=labels,
+        secret=part.visibility == "secret",
         text="\n\n".join(f"{name}: {text}" for name, text in zip(names, texts, strict=True)),
         lasts=command.closes - call.at if command.closes else _WEEK,
     )  # fmt: skip

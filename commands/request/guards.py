@@ -79,6 +79,7 @@ def may_move(call: Call[Session], request: Request) -> None:
 def may_take(call: Call[Session], request: Request) -> None:
     if request.left_at or request.state != Status.OFFERED:
         raise _refusal(call, request, Text("Nobody is looked for now."))
+    must_have_mandate(call, call.group.id)
     must_have_room(call, request)
 
 

@@ -8,7 +8,7 @@ from storage.polls import polls
 from tests.stories.assembly import GOVERNMENT, facts, four, seated
 from tests.world import Actor, World
 
-PARTS = "1. Purpose\n\n2. Fees\nTransfers cost 5 dollars."
+PARTS = "1. Purpose\n\n2. Fees\nFees are 5 dollars."
 
 
 async def text_of_part(world: World, part: str) -> tuple[str, str]:
@@ -34,10 +34,7 @@ async def proposed(world: World, asks: str = "/call") -> list[Actor]:
 async def test_a_facilitator_uses_the_wording_that_they_have_read(world: World) -> None:
     ana, ben, cleo, dan = await proposed(world)
     assert "What should it say?" in (await ben.says("/object P-1")).text
-    assert (
-        "says this already"
-        in (await ben.says('/object P-1.2 "No" resolve:"Transfers  cost 5 dollars."')).text
-    )
+    assert "says this already" in (await ben.says('/object P-1.2 "No" resolve:"Fees are  5 dollars."')).text
     assert "[1] Support" in (await ben.says('/object P-1.2 "No" resolve:"Transfers are free."')).text
     assert (await dan.says("/objection use O-1")).why is Why.NOT_ALLOWED
     assert "It should say: Transfers are free." in (await ana.says("/objection show O-1")).text
@@ -94,6 +91,13 @@ async def test_a_part_that_was_edited_meanwhile_stays_and_who_asked_reads_why(wo
     await world.passes(days=7, minutes=1)
     assert await text_of_part(world, "2") == ("Fees", "Transfers cost 6 dollars.")
     assert "The part was edited meanwhile." in (await ana.says("/me")).text
+
+
+async def test_a_ranking_never_shows_a_text_from_before_the_group_was_public(world: World) -> None:
+    ana, *_ = await proposed(world)
+    await ana.says("/group set public:yes")
+    await world.passes(hours=49)
+    assert "This text is not public" in (await ana.says("/objection choose P-1.2")).text
 
 
 DEBIAN = (

@@ -116,10 +116,6 @@ async def test_the_small_windows_of_a_decision(world: World) -> None:
     await world.passes(days=7)
     await ana.says("/poll show P-1")
     windows = {
-        "Carried out": [
-            "How far is it?*: <menu: Planned; Under way; Done; Reported; Stopped>",
-            "What was done?: <long>",
-        ],
         "Set review date": ["When?*: <day>"],
         "Replace": ["Which decision replaces it?*: <menu: D-2 Adopt the second draft? Passed.>"],
         "Add minority view": ["What is your view?*: <long>"],
@@ -128,3 +124,7 @@ async def test_the_small_windows_of_a_decision(world: World) -> None:
         await ana.says("/poll show P-1")
         await ana.presses(label)
         assert written(world.answer) == [f"= {label}", *fields, "> Save"]
+    await ana.says("/poll show P-1")
+    await ana.presses("Follow-up")
+    states = "How far is it?*: <menu: Done; Under way; Passed on; Stopped; Not started>"
+    assert written(world.answer) == [f"= Follow-up | {PROPOSAL}", states, "What happened?: <long>", "> Save"]
