@@ -23,7 +23,7 @@ from bot.text import Text, When
 from tests.adapters.discord import payloads
 from tests.adapters.discord.double import Discord, Fault
 from tests.adapters.discord.people import text_of
-from tests.adapters.discord.rights import GIVE
+from tests.adapters.discord.rights import GIVE, PIN
 
 NOW = datetime.fromisoformat(payloads.NOW)
 HOME = ChannelRef("discord", payloads.GUILD, payloads.HOME)
@@ -124,15 +124,19 @@ async def test_phones_show_a_line_of_its_own(wire: Wire) -> None:
     assert text_of(message) == "### Send the follow-up?\n<@700000000000000001> asked."
 
 
-async def test_a_post_can_answer_another_one(wire: Wire) -> None:
+async def test_a_result_is_a_plain_post_without_a_sound(wire: Wire) -> None:
     card = await wire.gateway.post(HOME, view())
-    answer = replace(view(Paragraph(Text("Passed.")), nonce="b" * 24), answers=card)
+    answer = replace(view(Paragraph(Text("Passed.")), nonce="b" * 24), answers=card, is_silent=True)
     await wire.gateway.post(HOME, answer)
     created = wire.discord.requests[-2].body
-    # Where the card was deleted, the post stands alone.
-    reference = created["message_reference"]
-    assert (str(reference["message_id"]), reference["fail_if_not_exists"]) == (card.message, False)
-    assert created["allowed_mentions"] == {"parse": [], "users": [], "roles": []}, "nor is its author pinged"
+    assert "message_reference" not in created
+    assert created["flags"] & 1 << 12
+
+
+async def test_the_line_about_a_pin_is_deleted(wire: Wire) -> None:
+    wire.discord.may |= PIN
+    card = await wire.gateway.post(HOME, replace(view(), is_pinned=True))
+    assert wire.discord.pinned == list(wire.discord.messages) == [card.message]
 
 
 async def test_what_never_arrived_is_not_found(wire: Wire) -> None:
