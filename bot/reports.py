@@ -5,16 +5,18 @@ These ask every feature, and know none of them. All pass through these types.
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from datetime import datetime
+from collections.abc import Callable, Mapping
+from datetime import UTC, datetime
 from enum import StrEnum
-from typing import Any, Generic
+from typing import Any, Final, Generic
 
 from bot.blocks import Button
 from bot.frozen import frozen
 from bot.people import Group
 from bot.ports import T
 from bot.text import Words
+
+ALWAYS: Final = datetime(1970, 1, 1, tzinfo=UTC)
 
 
 class Section(StrEnum):
@@ -41,6 +43,12 @@ class Section(StrEnum):
     """What a group could set up. Coordinators read each of them once."""
     PARTICIPATION = "participation"
     """How many took part, in one sentence."""
+    SUMMARY = "summary"
+    """For the report on the time from `since` until `until`: its numbers, in one line each."""
+    CARRIED_OUT = "carried out"
+    """For the same: each decision of that time, and earlier ones still worked on, as far as it was at its end."""
+    REPORTS = "reports"
+    """The report to read now, for the pinned card. Its button opens it."""
 
 
 @frozen(kw_only=True)
@@ -58,6 +66,10 @@ class ReportContext(Generic[T]):
     coordinates: bool
     person: int | None = None
     """The id of the reader, if it is for one person."""
+    is_outside: bool = False
+    """Whether the reader is outside the group. They learn nothing of a small stakeholder group."""
+    begins: datetime = ALWAYS
+    """The reader knows of nothing that began earlier (`Call.begins`)."""
     platform: str = ""
     """Where it is read, if it is for a channel."""
 
@@ -108,3 +120,13 @@ class Share:
     what: Words
     """The head of its column: "Voted"."""
     counts: Mapping[str, int]
+
+
+@frozen
+class Power:
+    """A kind of entry in which somebody uses power over others. Reports say how often, and name nobody."""
+
+    words: Callable[[int], Words]
+    """"2 objections overruled"."""
+    undone_by: str = ""
+    """The kind of entry about the same thing that takes it back."""
