@@ -64,17 +64,21 @@ class Forums:
         return post
 
     async def show(self, post: ChannelRef, title: str, view: View, *, is_own: bool) -> None:
-        """Says in a post how its question stands. `is_own`: we began the post, so its title is ours."""
+        """Says in a post how its question stands. `is_own`: we began the post, so its title is ours. Other
+        threads have no tags, and stay as they are."""
         tone = tone_of(view.blocks)
-        if tone is None or not (post in self or is_own):
+        if tone is None or not view.is_question:
             return
+        tone = (
+            Tone.OPEN if tone is Tone.CARE else tone
+        )  # With an objection, or before its outcome is declared.
         state = write(_STATES[tone], view.reader, PLAIN) if tone in _STATES else ""
         if self._shown.get(post.thread) == state:
             return
-        self._shown[post.thread] = state
         if not await self._tag(post, view, tone) and is_own:
             said = state if tone in (Tone.DONE, Tone.NOT) else ""
             await self._change(post.thread, {"name": cut(f"{said}: {title}" if said else title, THREAD)})
+        self._shown[post.thread] = state
 
     async def _tag(self, post: ChannelRef, view: View, tone: Tone) -> bool:
         """Returns whether a tag says it: the forum has one for each state, and we may set them."""

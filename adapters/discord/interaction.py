@@ -42,7 +42,9 @@ def read(source: discord.Interaction) -> Interaction:
         )
         if isinstance(channel, discord.Thread):
             # A thread belongs to its channel, and a post to its forum. Discord reports other permissions there.
-            where = ChannelRef(PLATFORM, str(source.guild_id), str(channel.parent_id), str(channel.id))
+            # Not all members could read what stands in a private one.
+            thread = "" if channel.is_private() else str(channel.id)
+            where = ChannelRef(PLATFORM, str(source.guild_id), str(channel.parent_id), thread)
         else:
             where = ChannelRef(PLATFORM, str(source.guild_id), str(source.channel_id))
             lacks = "" if may_all else ", ".join(name for one, name in NEEDED.items() if not ours.value & one)

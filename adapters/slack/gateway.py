@@ -77,14 +77,22 @@ class SlackGateway:
         self._must_be_free(str(channel.home))
         with self._translated(channel, f"{channel.space} auth.test"):
             await self._workspaces.learn_site(channel.space)
-        if view.answers is not None and not channel.thread:
-            return await self._reply(channel, view, PageIds.parse(view.answers.message).first)
-        pages = self._pages(channel, view, MOST_PAGES)
+        answered = PageIds.parse(view.answers.message).first if view.answers and not channel.thread else ""
+        pages = self._pages(channel, view, 1 if answered else MOST_PAGES)
         if view.rings:
             pages[0] = ringing(pages[0], view.rings)
-        place, first = await self._send(channel, pages, 0)
+        try:
+            place, first = await self._send(channel, pages, 0, answered)
+        except GatewayError as fault:
+            is_closed = fault.permanent and fault.hindrance not in (Hindrance.SHUT_OUT, Hindrance.UNFIT)
+            if not (is_closed and (answered or channel.thread)):
+                raise
+            await self._wait_briefly(
+                str(channel.home)
+            )  # The thread is gone or locked, so the channel has it.
+            return await self._post(channel.home, replace(view, answers=None))
         # To edit a private message we need the id of its conversation.
-        ids = PageIds(place if channel.is_private else "", first)
+        ids = PageIds(place if channel.is_private else "", first, single=bool(answered))
         with partly_posted():
             ids = await self._post_rest(channel, ids, pages, view)
         if view.is_pinned:
@@ -92,19 +100,6 @@ class SlackGateway:
                 client = await self._workspaces.client(channel.space)
                 await client.pins_add(channel=channel.channel, timestamp=first)
         return MessageRef(channel, str(ids))
-
-    async def _reply(self, channel: ChannelRef, view: View, answered: str) -> MessageRef:
-        """A reply in the thread of another message, shown in the channel, too. It is always one message. If
-        the other one is gone, it is posted by itself."""
-        (page,) = self._pages(channel, view, 1)
-        try:
-            place, first = await self._send(channel, [page], 0, answered)
-        except GatewayError as fault:
-            if not fault.permanent or fault.hindrance is Hindrance.SHUT_OUT:
-                raise
-            await self._wait_briefly(str(channel.home))
-            return await self.post(channel, replace(view, answers=None))
-        return MessageRef(channel, str(PageIds(place if channel.is_private else "", first, single=True)))
 
     async def _give(self, role: ChannelRef, bearers: Sequence[AccountRef]) -> MessageRef:
         """A user group has these people now, and nobody else. It cannot be empty: then it stays as it is."""
@@ -208,7 +203,9 @@ class SlackGateway:
         }
         if channel.thread or first:
             given["thread_ts"] = channel.thread or first
-        if first and not page:  # Only who follows the thread would see it. Slack takes this now or never.
+        if (
+            channel.thread or first
+        ) and not page:  # Only who follows the thread would see it. Slack takes this now or never.
             given["reply_broadcast"] = True
         self._pace.taken(str(channel.home))
         with self._translated(channel, str(channel.home)):

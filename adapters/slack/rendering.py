@@ -35,7 +35,7 @@ from bot.boundary import Reader, View
 from bot.frozen import frozen
 from bot.parse.token import pack
 from bot.text import Text, Words
-from bot.text.plain import plain, push, quoted, rows
+from bot.text.plain import plain, push, quoted, rows, without_empty_columns
 from bot.text.short import cut
 from bot.text.writer import write
 
@@ -66,6 +66,10 @@ class Rendered:
     """The same as text, for notifications, screen readers and search."""
     whole: bool = True
     """False: something was cut off."""
+
+    @property
+    def has_table(self) -> bool:
+        return any(block["type"] == TABLE for block in self.blocks)
 
 
 def render(blocks: Sequence[Block], reader: Reader, *, tables: int = 1) -> Rendered:
@@ -200,9 +204,13 @@ def _chart(block: Breakdown, reader: Reader) -> Json | None:
 
 def _table(block: Table, reader: Reader) -> Json | None:
     """None: Slack would not take it."""
+
+    def line(cell: Words) -> str:
+        return _one_line(write(cell, reader, _PLAIN))
+
+    block = without_empty_columns(block, line)
     rows = [
-        [{"type": "raw_text", "text": _one_line(write(cell, reader, _PLAIN)) or "–"} for cell in row]
-        for row in (block.head, *block.rows)
+        [{"type": "raw_text", "text": line(cell) or "–"} for cell in row] for row in (block.head, *block.rows)
     ]
     columns = len(block.head)
     table = {"type": TABLE, "rows": rows, "column_settings": [{"is_wrapped": True}] * columns}

@@ -202,12 +202,24 @@ def rows(block: Facts | Breakdown | Table, line: Callable[[Words], str]) -> Iter
         case Table() if len(block.head) == 2:
             yield from rows(Facts(tuple((label, value) for label, value in block.rows)), line)
         case Table():
+            block = without_empty_columns(block, line)
             for first, *others in block.rows:
                 cells = zip(block.head[1:], map(line, others), strict=True)
                 labelled = (f"{line(_with_colon(title))} {cell}" for title, cell in cells if cell)
                 yield ", ".join((line(Text("{cell}", cell=Bold(first))), *labelled))
         case _:
             assert_never(block)
+
+
+def without_empty_columns(table: Table, line: Callable[[Words], str]) -> Table:
+    """A phone has no room for a column of dashes. The first one stays: it names the rows."""
+    kept = [
+        column
+        for column in range(len(table.head))
+        if not column or any(line(row[column]) not in ("", "–") for row in table.rows)
+    ]
+    head, *rows = (tuple(row[column] for column in kept) for row in (table.head, *table.rows))
+    return Table(head, tuple(rows))
 
 
 def _counted(parts: Sequence[Words], numbers: Sequence[int], line: Callable[[Words], str]) -> list[str]:

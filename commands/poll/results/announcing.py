@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import datetime, timedelta
 
 from bot.feature import Call
-from commands.poll.values import RESULT
+from commands.poll.values import CARD, RESULT
 from storage import outbox
 from storage.groups import groups
 from storage.polls import polls
@@ -17,9 +17,12 @@ SHARED = timedelta(minutes=5)
 
 
 def announce_result(tx: Session, poll: Poll, at: datetime) -> None:
-    """One post in each channel, for a poll that closes. It waits for other polls that close soon, and they share it."""
+    """One post in each channel, for a poll that closes. It waits for other polls that close soon, and they share it
+    if their cards stand together."""
     channels = list(groups.homes(tx, poll.group_id))
     for key in polls.closed_since(tx, poll.group_id, at - SHARED):
+        if any(thread_of_card(tx, key, each) != thread_of_card(tx, poll.key, each) for each in channels):
+            continue
         if outbox.hold_back(tx, RESULT, key) == len(channels):
             polls.change(tx, poll.id, told_in=key)
             return
@@ -27,6 +30,12 @@ def announce_result(tx: Session, poll: Poll, at: datetime) -> None:
     last = polls.last_close(tx, poll.group_id, at + SHARED)
     for channel in channels:
         outbox.post(tx, RESULT, poll.key, channel, max(at, last or at))
+
+
+def thread_of_card(tx: Session, key: str, channel: str) -> str:
+    """The thread, or the post of a forum, in which the card of a poll stands. Empty: in the channel itself."""
+    card = outbox.posted_card(tx, CARD, key, channel)
+    return card.channel.thread if card else ""
 
 
 def announce_again(call: Call[Session], poll: Poll) -> None:

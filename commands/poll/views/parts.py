@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping, Sequence
 
 from bot.blocks import Block, Button, Buttons, Paragraph, select
+from bot.parse.forms import MOST_FIELDS
 from bot.text import At, Bold, Code, Plural, Text, Words, listing
 from bot.text.phrases import lines
 from commands.poll.rules.ballots import choices
@@ -114,7 +115,7 @@ def voted_by_part(
         told.append(Text("You do not grade {parts}.", parts=listing(*apart)))
     if not waiting or read_rules(whole.rules).assents:
         told.append(Text("You can change it until {closes}.", closes=At(whole.closes_at)))
-        return (Paragraph(lines(*told)),)
+        return Paragraph(lines(*told)), *_pages(whole, numbers)
     left = listing(*write_numbers(waiting, numbers))
     told.append(
         Plural(
@@ -124,7 +125,27 @@ def voted_by_part(
             parts=left,
         )
     )
-    return Paragraph(lines(*told)), Buttons(buttons(whole))
+    if not whole.is_graded:
+        return Paragraph(lines(*told)), Buttons(buttons(whole))
+    last = max((place for place, number in enumerate(numbers) if number in said), default=0)
+    following = next(number for number in (*numbers[last:], *numbers) if number in waiting)
+    go_on = words.vote_button(whole, Text("Next", context="page"), place=str(numbers.index(following) + 1))
+    return Paragraph(lines(*told)), Buttons((go_on,)), *_pages(whole, numbers)
+
+
+def _pages(whole: Poll, numbers: Sequence[str]) -> tuple[Block, ...]:
+    """A window of a chat has room for a few grades. This menu leads to the others."""
+    if not whole.is_graded or len(numbers) <= MOST_FIELDS:
+        return ()
+    options = (
+        (
+            Text("{parts}", parts=listing(*write_numbers(numbers[start : start + MOST_FIELDS], numbers))),
+            str(start + 1),
+        )
+        for start in range(0, len(numbers), MOST_FIELDS)
+    )
+    label = Text("Change points")
+    return (select(label, "poll vote", whole.group_id, "place", options, poll=whole.key, read=whole.digest),)
 
 
 def brief(whole: Poll) -> Words:

@@ -50,7 +50,7 @@ def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
     if call.request.door is Door.FORM and call.request.given.get("choice") == "":
         form = form.map_fields(lambda each: replace(each, fault=_EMPTY) if each.name == "choice" else each)
     if poll.parts:
-        return part_windows.choosing(call, poll, form)
+        return part_windows.choosing(call, poll, form, known.get("place"))
     by_name = {parameters(field.name)[0]: field for field in form.fields}
     chosen = own_choice(call.tx, poll)
     if "choice" not in by_name:

@@ -1,5 +1,5 @@
-"""The window in which somebody votes on some parts: in a browser a menu for each part, in a chat the parts for each
-answer."""
+"""The window in which somebody votes on some parts: a menu for each part, or in a chat the parts for each answer.
+Grades have a menu for each part in a chat, too, page by page."""
 
 from __future__ import annotations
 
@@ -12,6 +12,7 @@ from bot.daily import MAILED
 from bot.feature import Call
 from bot.parse.forms import MOST_FIELDS, MOST_SUGGESTIONS
 from bot.parse.tokenizer import join_list
+from bot.refusals import not_allowed
 from bot.text import Plural, Text, Words, verbatim
 from commands.poll.rules.ballots import choices
 from commands.poll.rules.grades import INTEREST
@@ -21,6 +22,7 @@ from commands.poll.rules.scores import marks_of
 from commands.poll.rules.terms import read_rules
 from commands.poll.views import words
 from commands.poll.views.parts import part_label
+from commands.poll.voting.part_votes import must_be_free_to_grade
 from storage.polls import parts, polls
 from storage.polls.polls import Poll
 from storage.session import Session
@@ -29,14 +31,17 @@ Answers = list[tuple[str, Words]]
 """What can be said of a part, with its words."""
 _LONGEST: Final = 500
 """Characters in which somebody names parts."""
+_LABEL: Final = 38
+"""Characters of a title that Discord shows in a label, beside its number. A longer one stands below it."""
 
 
-def choosing(call: Call[Session], whole: Poll, form: Form) -> Form:
-    """Filled in with their votes."""
+def choosing(call: Call[Session], whole: Poll, form: Form, first: int | None) -> Form:
+    """Filled in with their votes. `first`: the place of the first part on a page. None: the first without a grade."""
     assert whole.place is not None, "it was checked"
     every, rules = polls.parts(call.tx, whole.id), read_rules(whole.rules)
     votes = parts.own_votes(call.tx, whole.id, whole.place.seat_id, whole.place.number)
-    own = {each.part: each.choice or "" for each in votes}
+    conflicted = must_be_free_to_grade(call.tx, whole, whole.place)
+    own = {each.part: each.choice or "" for each in votes if each.part not in conflicted}
     answers = [(answer, words.label((), answer)) for answer in choices(rules) if answer != OBJECT]
     if rules.method is Method.SCORE:
         own = {
@@ -46,25 +51,44 @@ def choosing(call: Call[Session], whole: Poll, form: Form) -> Form:
         points = [(str(number), Plural("{n} point", "{n} points", n=number)) for number in range(5, -1, -1)]
         answers = [*points, (INTEREST, Text("I have an interest in it"))]
     open_parts = [part for part in every if part.part in own]
-    shown = _by_part if call.account.platform == MAILED else _by_answer
-    fields = tuple(shown(open_parts, own, answers))
+    if not open_parts:
+        raise not_allowed(Text("With an interest in a proposal, you do not grade it."))
+    is_chat = call.account.platform != MAILED
+    if is_chat and whole.is_graded and len(open_parts) > MOST_FIELDS:
+        first = first or next((place for place, part in enumerate(open_parts, 1) if not own[part.part]), 1)
+        open_parts = open_parts[min(first, len(open_parts)) - 1 :][:MOST_FIELDS]
+    if is_chat and not whole.is_graded:
+        fields = tuple(_by_answer(open_parts, own, answers))
+    else:
+        fields = tuple(_by_part(open_parts, own, answers, is_chat=is_chat))
     fault = next((field.fault for field in form.fields if field.name == "choice"), None)
     fields = (replace(fields[0], fault=fault), *fields[1:])
-    return replace(form, title=Text("Vote"), question=verbatim(whole.question), fields=fields, faults=())
+    return replace(
+        form,
+        title=Text("Give points") if whole.is_graded else Text("Vote"),
+        question=verbatim(whole.question),
+        fields=fields,
+        faults=(),
+    )
 
 
-def _by_part(every: Iterable[Poll], own: dict[str, str], answers: Answers) -> Iterable[Field]:
+def _by_part(
+    every: Iterable[Poll], own: dict[str, str], answers: Answers, *, is_chat: bool
+) -> Iterable[Field]:
     for part in every:
         offered = tuple(Suggestion(f"{part.part}={answer}", label) for answer, label in answers)
         value = f"{part.part}={own[part.part]}" if own[part.part] else ""
-        yield Field(f"choice {part.part}", part_label(part), Input.MENU, value=value, choices=offered)
+        hint = verbatim(part.question) if is_chat and len(part.question) > _LABEL else None
+        yield Field(
+            f"choice {part.part}", part_label(part), Input.MENU, hint=hint, value=value, choices=offered
+        )
 
 
 def _by_answer(every: list[Poll], own: dict[str, str], answers: Answers) -> Iterable[Field]:
     numbers = [part.part for part in every]
     for answer, label in answers[:MOST_FIELDS]:
         chosen = [number for number in numbers if own[number] == answer]
-        name = f"choice {answer} points=" if answer.isdecimal() else f"choice {answer}="
+        name = f"choice {answer}="
         if len(every) < MOST_SUGGESTIONS:
             offered = tuple(Suggestion(part.part, part_label(part)) for part in every)
             yield Field(name, label, Input.SEVERAL, value=join_list(chosen), choices=offered)
