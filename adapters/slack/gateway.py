@@ -203,9 +203,8 @@ class SlackGateway:
         }
         if channel.thread or first:
             given["thread_ts"] = channel.thread or first
-        if (
-            channel.thread or first
-        ) and not page:  # Only who follows the thread would see it. Slack takes this now or never.
+        if (channel.thread or first) and not page:
+            # Else only who follows the thread would see it. Slack takes this now or never.
             given["reply_broadcast"] = True
         self._pace.taken(str(channel.home))
         with self._translated(channel, str(channel.home)):
