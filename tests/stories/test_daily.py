@@ -98,9 +98,46 @@ async def test_of_old_messages_nothing_is_kept(world: World) -> None:
     for day in (3, 4, 5):
         await asked(world, f"Meet on the {day}th?", f"{day} december 12:00")
     heard = await world.passes(days=3)
-    assert len(heard.told("ben")) == 3
+    assert len(heard.told("ben")) == 2
     kept = await world.reads(lambda tx: tx.rows(_KEPT))
     assert sorted(kind for (kind,) in kept if kind == news.DAILY) == [news.DAILY] * 2, "one for each"
+
+
+async def test_a_day_with_a_message_is_followed_by_one_without(world: World) -> None:
+    ana, _ = await seated(world, ana=GOVERNMENT, ben=CIVIL)
+    await asked(world, "Send it?", "thursday 12:00")
+    await asked(world, "Meet weekly?", "friday 10:00")
+    (wednesday,) = (await world.passes(days=1)).told("ben")
+    assert "Meet weekly?" in wednesday, "it comes along"
+    assert "Settings" in wednesday
+    await asked(world, "Next year?", "friday 18:00")
+    await world.passes(hours=20)
+    await ana.says('/action add "Book the room" who:@ben')
+    assert not (await world.passes(hours=24)).told("ben")
+    (friday,) = (await world.passes(hours=4)).told("ben")
+    assert "2 things wait for you" in friday
+    assert "Settings" not in friday, "the first message had that"
+
+
+async def test_what_cannot_wait_comes_on_a_day_of_rest(world: World) -> None:
+    await seated(world, ana=GOVERNMENT, ben=CIVIL)
+    await asked(world, "Send it?", "thursday 12:00")
+    await world.passes(days=1)
+    await asked(world, "Meet weekly?", "friday 10:00")
+    (thursday,) = (await world.passes(days=1)).told("ben")
+    assert "Meet weekly?" in thursday
+
+
+async def test_a_message_makes_a_sound_only_with_something_to_press(world: World) -> None:
+    ana, ben = await seated(world, ana=GOVERNMENT, ben=CIVIL)
+    await asked(world, "Send it?", "18 december")
+    await ben.says("/vote P-1 yes")
+    await ana.says('/poll cancel P-1 "Not needed"')
+    await world.passes(days=1)
+    assert world.card("Not needed", "dm:ben").is_silent
+    await asked(world, "Meet weekly?", "friday 18:00")
+    await world.passes(days=2)
+    assert not world.card("Meet weekly?", "dm:ben").is_silent
 
 
 async def test_a_call_says_in_the_message_that_no_reply_counts(world: World) -> None:

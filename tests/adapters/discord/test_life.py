@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import asyncio
 import re
+from datetime import timedelta
 from typing import Any
 
 from adapters.discord.interaction import SEND
 from tests.adapters.discord import payloads
 from tests.adapters.discord.double import Fault
-from tests.adapters.discord.people import Somebody, buttons, text_of
+from tests.adapters.discord.people import Heard, Somebody, buttons, text_of
 from tests.adapters.discord.town import Town
 
 POSTS = f"/channels/{payloads.HOME}/messages"
@@ -225,6 +226,7 @@ async def test_a_forum_has_a_post_for_each_question(town: Town) -> None:
     await discord.until(lambda: any("P-1" in text_of(each) for each in discord.messages.values()))
     (card,) = (each for each in discord.messages.values() if "P-1" in text_of(each))
     assert card["channel_id"] == POST
+    await discord.until(lambda: posts()["a-post"].get("applied_tags") == ["1"])  # Somebody else began it.
     assert [choice["value"] for choice in await ana.wonders("vote", "poll", "")] == ["P-1"]
     understood = (await ana.wonders("poll", "closes", "fri"))[0]["name"]
     assert re.fullmatch(r"Friday \d+ \w+, 23:59", understood)
@@ -245,3 +247,42 @@ async def test_a_forum_has_a_post_for_each_question(town: Town) -> None:
     await ana.uses("poll close", private=True, poll="P-3")
     await discord.until(lambda: any(": Again?" in name for name in posts()))
     assert discord.messages[own]["channel_id"] == own
+
+
+async def test_a_question_and_its_result_stay_in_their_thread_while_it_is_there(
+    town: Town, ana: Somebody
+) -> None:
+    def places(words: str) -> list[str]:
+        there = (each for each in town.discord.messages.values() if each["id"] not in town.discord.pinned)
+        return [each["channel_id"] for each in there if words in text_of(each)]
+
+    threads = ("400000000000000061", "400000000000000062", "400000000000000063")
+    for thread, question in zip(threads, ("Green?", "Black?", "White?"), strict=True):
+        ana.channel, ana.forum = thread, payloads.HOME
+        await ana.uses("poll", question=question, closes="friday")
+    await town.settles()
+    town.discord.threads.deleted.add(threads[2])
+    town.clock.move_to(town.clock.now() + timedelta(days=4))
+    await town.settles()
+    await town.discord.until(lambda: len(places("No result")) == 5)
+    assert (places("Green?"), places("Black?")) == ([threads[0]] * 2, [threads[1]] * 2)
+    assert places("White?") == [threads[2], payloads.HOME]
+
+
+async def test_proposals_are_graded_by_one_menu_each_page_by_page(town: Town, ana: Somebody) -> None:
+    def menus(window: Heard) -> list[str]:
+        return [each["label"] for each in window.data["components"]]
+
+    parts = " | ".join(f"Workshop {n}" for n in range(1, 28))
+    await ana.uses("poll open", question="Which workshops?", method="score", parts=parts)
+    card = await town.shows("27 parts")
+    window = await ana.presses("Give points", card)
+    assert menus(window) == [f"{n} Workshop {n}" for n in range(1, 6)]
+    assert "0 points" in str(window.data["components"][0])
+    said = await ana.fills(window, **{"choice 1": "1=0", "choice 2": "2=5", "choice 5": "5=interest"})
+    assert "**0 points**: 1" in said.text
+    assert menus(await ana.presses("Give points", card))[0] == "3 Workshop 3", "the first without a grade"
+    assert menus(await ana.presses("Next", said.data))[:3] == ["3 Workshop 3", "4 Workshop 4", "6 Workshop 6"]
+    last = await ana.picks("27", on=said.data)
+    said = await ana.fills(last, **{"choice 27": "27=3"})
+    assert "23 parts wait for your vote" in said.text
