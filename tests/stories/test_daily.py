@@ -153,7 +153,7 @@ async def test_each_thing_is_told_once(world: World) -> None:
     assert "Book the room" in (await world.passes(days=1)).told("ben")[0]
     await world.passes(hours=20)
     await ana.says('/action add "Order tea" who:@ben due:"18 december"')
-    (message,) = (await world.passes(hours=4)).told("ben")
+    (message,) = (await world.passes(hours=28)).told("ben")
     assert "Order tea" in message
     assert "Book the room" not in message
     # Somebody asks for it, so it is news once more.

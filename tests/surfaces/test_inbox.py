@@ -60,7 +60,7 @@ async def test_nothing_waits_and_polls_were_missed(world: World) -> None:
         "---",
         "**Tea**",
         "Open: 1 poll.",
-        "[Show polls] [Show actions] [Show group]",
+        "[Polls] [Actions] [Group]",
         "1 poll opened before you joined.",
     ]
 
@@ -69,7 +69,7 @@ async def test_who_is_in_no_group_can_join_or_start_one(world: World) -> None:
     zoe = world.person("zoe")
     await zoe.whispers("/me")
     line = "You are in no group yet. To start one, type `/manage` in its channel."
-    assert book.written(world.answer)[2] == line
+    assert book.written(world.answer)[3] == line
     await seated(world, ana=GOVERNMENT)
     await zoe.says("/me")
-    assert book.written(world.answer)[2:4] == ["You are in no group yet.", "[Join]"]
+    assert book.written(world.answer)[3:5] == ["You are in no group yet.", "[Join]"]

@@ -160,7 +160,7 @@ async def test_within_a_thread_an_answer_is_one_more_message(slack: Loopback, ga
     thread = replace(TEA, thread="1.5")
     card = await gateway.post(thread, view())
     await gateway.post(thread, replace(view("Passed.", nonce="n2"), answers=card))
-    assert [(message.thread, message.in_channel) for message in slack.messages] == [("1.5", False)] * 2
+    assert [(message.thread, message.in_channel) for message in slack.messages] == [("1.5", True)] * 2
 
 
 # Limits
