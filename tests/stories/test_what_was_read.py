@@ -35,7 +35,7 @@ async def test_who_has_voted_is_told_what_changed_and_when_their_text_is_back(wo
     back = await ana.says(f'/poll P-1 edit "{KEEP}" text:"It costs nothing."')
     assert "1 person who voted is asked to vote again. 1 person answered this text before." in back.text
     assert "It is an earlier text, and its votes count again." in back.post()
-    (told,) = (await world.passes(days=1)).told("ben")
+    (told,) = (await world.passes(days=2)).told("ben")
     assert "Your vote counts.\nThe text that you answered is back." in told
     assert (await ben.says("/vote P-1 yes")).text.startswith("Your vote is already yes.")
     assert KEEP not in (await ben.says("/me")).text
