@@ -20,11 +20,8 @@ from commands import (
     privacy,
     record,
     reminder,
-<<<<<<< HEAD
-    request,
-=======
     report,
->>>>>>> next
+    request,
     rota,
 )
 from storage.session import Session
