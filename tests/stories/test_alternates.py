@@ -197,6 +197,16 @@ async def test_what_the_substitute_voted_counts_until_it_is_changed(world: World
     assert "Changed: you now vote yes." in (await ben.says("/poll vote P-1 yes")).text
 
 
+async def test_what_the_substitute_voted_does_not_count_for_another_question(world: World) -> None:
+    ana, ben, dan, eve = await back_early(world)
+    assert (await eve.says("/poll vote P-1 yes")).ok
+    assert (await ana.says('/poll P-1 edit "Sell the tea?"')).ok
+    await ben.says("/back")
+    assert "1 of 3 voted" in (await dan.says("/poll vote P-1 no")).post()
+    assert "2 of 3 voted" in (await ana.says("/poll vote P-1 no")).post()
+    assert "Yes" not in (await world.passes(days=4)).outcome().replace("Yes: 0", "")
+
+
 async def test_who_is_away_can_vote_all_the_same(world: World) -> None:
     """What their substitute objected goes with their vote."""
     ana, ben, _, eve = await back_early(world, "method:consent")
