@@ -16,4 +16,4 @@ async def test_what_is_asked(world: World) -> None:
     asked, said = await waiting(world, dan, TEXT), {"group": "Council", "text": TEXT, "due": "Fri 4 Dec"}
     as_in_book("asked", asked, change={"**Council": "Drafting team: **Council"}, **said)
     await does(ana, f'/action "{TEXT}" who:anybody due:friday')
-    as_in_book("offered", world.card("I do it", TEAM), id="Q-2", **said)
+    as_in_book("offered", world.card("I do it", TEAM), change={}, id="Q-2", **said)
