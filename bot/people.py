@@ -197,6 +197,8 @@ class Group:
     address: str = ""
     """Of its page on the web: "harmattan"."""
     follows: Follows = Follows.NOTHING
+    terms: str = ""
+    """Its terms for contributions: a sentence or a link. Who takes part reads them."""
 
     @property
     def reader(self) -> Reader:

@@ -36,17 +36,22 @@ def all_features() -> tuple[Feature[Session], ...]:
 
     features = OURS
     for entry in installed(FEATURES):
+        _must_be_free(entry, entry.name, features)  # Else its tables may clash first, in obscure words.
         feature = _load(entry)
         if not isinstance(feature, Feature):
             raise _unusable(entry, f"{entry.value} is no Feature")
-        if any(each.name == feature.name for each in features):
-            raise _unusable(entry, f"there is a feature {feature.name!r} already")
+        _must_be_free(entry, feature.name, features)
         features = (*features, feature)
         try:
             Registry(features)
         except ValueError as taken:
             raise _unusable(entry, str(taken)) from taken
     return features
+
+
+def _must_be_free(entry: EntryPoint, name: str, features: tuple[Feature[Session], ...]) -> None:
+    if any(each.name == name for each in features):
+        raise _unusable(entry, f"there is a feature {name!r} already, so this one needs another name")
 
 
 def outside_platforms(

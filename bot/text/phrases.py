@@ -99,3 +99,8 @@ def lines(first: Words, *more: Words) -> Words:
 def labelled(word: Words, text: Arg) -> Text:
     """What a line is about, in bold, and then the line: "**Review this decision:** Send the draft?"."""
     return Text("{word} {text}", word=Bold(word), text=text)
+
+
+def terms(typed: str) -> Text:
+    """A group's terms for contributions, wherever somebody is about to take part."""
+    return Text("Terms for contributions: {terms}", terms=typed)

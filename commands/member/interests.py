@@ -23,7 +23,7 @@ from bot.text import Bold, Code, Text, verbatim
 from bot.text.phrases import of_group
 from commands.member.commands import Declare
 from storage import news, outbox
-from storage.groups import interests
+from storage.groups import interests, own_texts
 from storage.polls import alternates
 from storage.polls.polls import Poll
 from storage.record import append
@@ -47,7 +47,11 @@ def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
     """The one window for an interest in a poll. It has the tick only for somebody with a vote to give up."""
     poll: Poll | None = known.get("poll")
     others = tuple(field for field in form.fields if field.input is not Input.TICKS)
-    if poll is None or not _has_vote(call, poll):
+    if poll is None:
+        question = own_texts.of_group(call.tx, call.group.id).member_question
+        now = {"text": interests.last(call.tx, call.group.id, call.seat.number, None) or ""}
+        return replace(form, question=verbatim(question) if question else None, fields=others).filled(now)
+    if not _has_vote(call, poll):
         return replace(form, fields=others)
     (tick,) = (field for field in form.fields if field.input is Input.TICKS)
     if poll.is_graded:
@@ -93,7 +97,7 @@ def _save(call: Call[Session], text: str, poll: Poll | None) -> Reply:
         raise Refusal(Text("{poll} was cancelled.", poll=Code(poll.short)))
     about = poll.short if poll else ""
     before = interests.last(tx, group.id, seat.number, poll.id if poll else None)
-    if before == text:
+    if before == text and (poll is not None or not own_texts.is_asked(tx, group.id, seat.number)):
         raise Refusal(Text("Your statement says so already."))
     if interests.since(tx, group.id, seat.number, call.at - DAY) >= MOST:
         raise Refusal(Text("You made {most} statements within a day. Wait until tomorrow.", most=MOST))
@@ -115,6 +119,7 @@ def _save(call: Call[Session], text: str, poll: Poll | None) -> Reply:
     interests.declare(tx, group.id, seq, seat.number, poll.id if poll else None)
     saved = Paragraph(Text("{saved} “{text}”", saved=Bold(Text("Saved:")), text=text))
     if poll is None:
+        own_texts.member_answered(tx, group.id, seat.number, call.at)
         return Reply((saved, Paragraph(Text("Members can read it on your page."))))
     outbox.refresh_cards(tx, call.registry.records["poll"].card, poll.key)
     if seat.acts_as.rank < Role.FACILITATOR.rank and poll.opener != seat.number:

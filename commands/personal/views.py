@@ -11,8 +11,9 @@ from bot.commands import Command
 from bot.offers import menu
 from bot.parse.spec import GROUP, spec_of
 from bot.text import Code, Text, Words, listing
-from bot.text.phrases import lines
+from bot.text.phrases import labelled, lines, said, who
 from commands.personal.glossary import Term
+from storage.glossary import Word
 
 T = TypeVar("T")
 MOST_ROWS, FIRST_ROWS = 5, 3
@@ -61,6 +62,17 @@ def _example(line: str | Text) -> tuple[Paragraph, ...]:
 def meaning(term: Term) -> Reply:
     """What a word means that people meet here."""
     return Reply((Heading(term.word), Paragraph(term.about), *_example(term.example)))
+
+
+def own_meanings(words: Sequence[tuple[str, Word]]) -> list[Block]:
+    """What groups say of a word, each with the name of the group."""
+    blocks: list[Block] = []
+    for group, word in words[:MOST_ROWS]:
+        blocks += (
+            Paragraph(labelled(Text("In {group}:", group=group), said(word.meaning))),
+            Small(Text("Explained by {name}.", name=who(word.name))),
+        )
+    return blocks
 
 
 def command(shown: type[Command]) -> Reply:

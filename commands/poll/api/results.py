@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from commands.poll.comments.everybody import answer_buttons
 from commands.poll.overview import minutes_line
+from commands.poll.results.agreements import unopposed
 from commands.poll.results.announcing import announce_again
 from commands.poll.results.declaring import (
     Evidence,
@@ -20,6 +21,7 @@ from commands.poll.rules import part_lists
 from commands.poll.rules.declared import meaning
 from commands.poll.show import page_of
 from commands.poll.values import Outcome
+from commands.poll.views.declared import declarer_name
 from commands.poll.views.outcomes import called, outcome_name
 
 __all__ = [
@@ -28,6 +30,7 @@ __all__ = [
     "announce_again",
     "answer_buttons",
     "called",
+    "declarer_name",
     "declarers",
     "evidence",
     "leaves_outcome",
@@ -39,6 +42,7 @@ __all__ = [
     "page_of",
     "part_lists",
     "tied_answers",
+    "unopposed",
     "why_not_declarer",
     "winning_answers",
 ]

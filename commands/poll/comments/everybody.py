@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
+from collections.abc import Iterable
 
 from bot.blocks import Block, Button, Buttons, Paragraph, button
 from bot.boundary import Reply
@@ -11,7 +11,7 @@ from bot.offers import form
 from bot.people import Group
 from bot.ports import Web
 from bot.refusals import Refusal
-from bot.text import Day, Plural, Text, verbatim
+from bot.text import Day, Text, verbatim
 from commands.poll import managing
 from commands.poll.details import details_of
 from commands.poll.values import Details, State
@@ -37,12 +37,10 @@ def must_reach_them(call: Call[Session]) -> None:
         raise Refusal(Text("Everybody can read this group from {day}. Ask them then.", day=Day(since)))
 
 
-def must_have_answers(tx: Session, group_id: int, is_earlier: Callable[[WaitingText], bool]) -> None:
-    """Nothing moves on over a comment without an answer. Raises Refusal while one on an earlier version waits."""
-    for text in comments.of_group(tx, group_id):
-        if is_earlier(text) and (waiting := comments.waiting(tx, text.poll_id)):
-            waits = Plural("{n} comment has no answer yet.", "{n} comments have no answer yet.", n=waiting)
-            raise Refusal(waits, buttons=answer_buttons(tx, group_id, text.poll_id))
+def unanswered(tx: Session, group_id: int) -> list[WaitingText]:
+    """The texts whose comments hold up their next step. Those that anybody could have forged do not."""
+    texts = comments.of_group(tx, group_id)
+    return [text._replace(waiting=n) for text in texts if (n := comments.waiting(tx, text.poll_id))]
 
 
 def answer_buttons(tx: Session, group_id: int, poll_id: int) -> tuple[Button, ...]:

@@ -1,0 +1,72 @@
+"""When what a meeting agreed on needs nobody to declare its outcome. docs/decisions/38 says why each condition is
+there."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from datetime import datetime, timedelta
+from typing import Final
+
+from bot.parse.tokenizer import number_of
+from bot.people import NEW_FOR
+from bot.turnout import USUAL
+from commands.poll.asking.charter_limits import terms_of
+from commands.poll.details import rules_of
+from commands.poll.results.declaring import Evidence, declarers, evidence
+from commands.poll.rules.methods import Method
+from commands.poll.values import CARD, ChangeKind
+from commands.poll.voting.turnout import needed_in
+from storage import meetings, outbox
+from storage.groups import groups
+from storage.polls import ballots, objections, polls, rolls
+from storage.polls.polls import Poll
+from storage.session import Session
+
+_OUTAGE: Final = timedelta(hours=1)
+"""A poll that closes so much too late did so because we were down. Then nobody could object."""
+_HARMLESS: Final = (ChangeKind.CORRECTED, ChangeKind.TRANSLATED, ChangeKind.EXTENDED)
+
+
+def unopposed(tx: Session, poll: Poll, at: datetime) -> Evidence | None:
+    """The evidence for a poll that closed `at`, in which those who were in the meeting count as in favour. None: a
+    person has to weigh it."""
+    if not poll.agreed_in or not _could_be_opposed(tx, poll, at):
+        return None
+    if objections.against(tx, poll.id).objections:  # Also one that was settled.
+        return None
+    counted, backers = evidence(tx, poll), _backers(tx, poll)
+    turnout = terms_of(tx, poll).turnout or USUAL
+    needed = needed_in(tx, poll.group_id, turnout, poll.method, poll.opens_at, poll.closes_at).later
+    rules = rules_of(poll)
+    has_quorum = rules.quorum or rules.group_quorum or rules.groups or rules.least  # Only votes reach it.
+    if (has_quorum and counted.too_few) or not backers - {poll.opener} or len(backers) < needed:
+        return None
+    in_favour = max(counted.in_favour or 0, len(backers))
+    silent = min(counted.silent, counted.seats - in_favour)
+    return replace(counted, in_favour=in_favour, silent=silent, too_few=False)
+
+
+def _could_be_opposed(tx: Session, poll: Poll, at: datetime) -> bool:
+    """Whether the words of the meeting stood before all members, without a break."""
+    was_posted = outbox.how_many_posted(tx, CARD, poll.key) >= len(groups.homes(tx, poll.group_id))
+    is_unchanged = poll.edited_at is None and all(
+        each.kind in _HARMLESS for each in polls.changes(tx, poll.id)
+    )
+    return was_posted and is_unchanged and not poll.late and at - poll.closes_at < _OUTAGE
+
+
+def _backers(tx: Session, poll: Poll) -> set[int]:
+    """The members who were in the meeting, or agreed later. New members do not count. That somebody was there counts by
+    their own word, or by that of a person who could declare the outcome anyway."""
+    meeting = meetings.by_number(tx, poll.group_id, number_of(poll.agreed_in, "m"))
+    assert meeting is not None, "a meeting is never deleted"
+    trusted = {seat.number for seat in declarers(tx, poll)}
+    present = {
+        each.participant
+        for each in meetings.presence(tx, meeting.id)
+        if each.here_at is not None and each.said_by in (each.participant, *trusted)
+    }
+    votes, favour = ballots.own_choices(tx, poll.id), Method(poll.method).traits.favour
+    agree = {number for number, choice in votes if choice in favour}
+    silent = present - {number for number, _ in votes}
+    return (agree | silent).intersection(rolls.established(tx, poll.id, poll.opens_at - NEW_FOR))

@@ -1,0 +1,83 @@
+"""Coordinators set the three texts, and everybody reads them."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any, Final
+
+from bot.blocks import Block, Buttons, Facts, Heading, Paragraph, button
+from bot.boundary import Door, Form, Reply
+from bot.endings import changed_since, undo_step
+from bot.feature import Call
+from bot.refusals import Refusal, WindowNeeded
+from bot.text import Bold, Text, verbatim
+from commands.words import statements
+from commands.words.commands import Set, Show
+from storage import meetings, record
+from storage.groups import groups, own_texts, page
+from storage.groups.own_texts import OwnTexts
+from storage.session import Session
+
+_PARAMETERS: Final = Set.form
+"""In the order of `OwnTexts`."""
+_LABELS: Final = (
+    Text("Terms for contributions"),
+    Text("Question for each proposal"),
+    Text("Question for each member"),
+)
+_NOTHING: Final = ("-", "–", "—", "none")
+_MEETINGS: Final = 20
+"""So many cards of coming meetings get the new terms."""
+
+
+def show(call: Call[Session], command: Show) -> Reply:
+    texts = own_texts.of_group(call.tx, call.group.id)
+    edit = (Buttons((button(Text("Edit"), Set.path, call.group.id),)),) if call.coordinates else ()
+    return Reply((Heading(Text("Your own words")), _listed(texts), *edit))
+
+
+def _listed(texts: OwnTexts) -> Block:
+    rows = tuple((label, verbatim(text)) for label, text in zip(_LABELS, texts, strict=True) if text)
+    return Facts(rows) if rows else Paragraph(Text("This group has no terms, and no questions of its own."))
+
+
+def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
+    return form.filled(dict(zip(_PARAMETERS, own_texts.of_group(call.tx, call.group.id), strict=True)))
+
+
+def set_texts(call: Call[Session], command: Set) -> Reply:
+    before = own_texts.of_group(call.tx, call.group.id)
+    emptied = call.request.given.keys() & _PARAMETERS if call.request.door is Door.FORM else set()
+    if command == Set() and not emptied:
+        raise WindowNeeded(Set.path)
+
+    def wanted(name: str, old: str) -> str:
+        typed: str = getattr(command, name)
+        return "" if typed in _NOTHING or (not typed and name in emptied) else typed or old
+
+    texts = OwnTexts(*map(wanted, _PARAMETERS, before))
+    if texts == before:
+        raise Refusal(Text("Nothing was changed."))
+    reply = _save(call, before, texts)
+    return Reply((*reply.blocks, Buttons(undo_step(call, Set, before=before, after=texts))))
+
+
+def set_back(call: Call[Session], step: Mapping[str, Any]) -> Reply:
+    now = own_texts.of_group(call.tx, call.group.id)
+    if now != OwnTexts(*step["after"]):
+        raise changed_since()
+    return _save(call, now, OwnTexts(*step["before"]))
+
+
+def _save(call: Call[Session], before: OwnTexts, texts: OwnTexts) -> Reply:
+    tx, group = call.tx, call.group
+    groups.change(tx, group.id, **texts._asdict())
+    changed = {name: new for name, old, new in zip(_PARAMETERS, before, texts, strict=True) if new != old}
+    record.append(tx, group.id, "words.set", call.at, by=call.seat.number, facts=changed)
+    if "terms" in changed:
+        page.refresh(tx, group.id)
+        for meeting in meetings.ahead(tx, group.id, _MEETINGS):
+            meetings.refresh_card(tx, meeting)
+    if changed.get("member"):
+        statements.ask_everybody(call)
+    return Reply((Paragraph(Text("{saved}", saved=Bold(Text("Saved:")))), _listed(texts)))
