@@ -8,6 +8,7 @@ from commands import (
     charter,
     decision,
     digest,
+    glossary,
     group,
     letter,
     meeting,
@@ -20,6 +21,7 @@ from commands import (
     record,
     reminder,
     rota,
+    words,
 )
 from storage.session import Session
 
@@ -28,6 +30,7 @@ FEATURES: tuple[Feature[Session], ...] = (
     privacy.feature,
     group.feature,
     charter.feature,
+    words.feature,
     member.feature,
     poll.feature,
     objection.feature,
@@ -40,4 +43,5 @@ FEATURES: tuple[Feature[Session], ...] = (
     meeting.feature,
     record.feature,
     place.feature,
+    glossary.feature,
 )

@@ -102,3 +102,12 @@ def test_a_package_that_cannot_be_used_is_named(
     monkeypatch.setattr(sys, "path", [*sys.path, str(tmp_path)])
     with pytest.raises(SettingsError, match=f"The package convenor-pager cannot be used: .*{why}"):
         plugins.all_features.__wrapped__()
+
+
+def test_a_package_that_is_called_like_a_feature_of_ours_is_told_so_before_it_is_loaded(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    install(tmp_path, {plugins.FEATURES: {"glossary": "its_tables_clash:feature"}})
+    monkeypatch.setattr(sys, "path", [*sys.path, str(tmp_path)])
+    with pytest.raises(SettingsError, match="a feature 'glossary' already, so this one needs another name"):
+        plugins.all_features.__wrapped__()

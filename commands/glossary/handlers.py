@@ -17,7 +17,7 @@ from bot.parse.spec import spec_of
 from bot.people import Role
 from bot.refusals import Refusal, malformed, not_allowed, not_found
 from bot.rights import can_use
-from bot.text import Code, Text, verbatim
+from bot.text import Code, Plural, Text, verbatim
 from commands.glossary.commands import Add, Edit, List, Remove
 from storage import glossary, record
 from storage.db.normalize import folded, has_words, matching
@@ -36,14 +36,12 @@ WRITTEN: Final = Budget(
 
 
 def add(call: Call[Session], command: Add) -> Reply:
-    if not any(map(str.isalnum, command.word)):
-        raise malformed("word", Text("A word needs letters or numbers."))
     if known := glossary.find(call.tx, call.group.id, command.word):
         text = Text("“{word}” is already explained: {meaning}", word=known.word, meaning=known.meaning)
         raise Refusal(text, buttons=_buttons(call, known)[:1])
     if glossary.count(call.tx, call.group.id) >= MOST_WORDS:
         raise Refusal(Text("A glossary has room for {n} words. Remove one first.", n=MOST_WORDS))
-    return _save(call, Add, call.key(), command.word, command.meaning, None)
+    return _save(call, Add, call.key(), command.word, command.meaning.removeprefix("= "), None)
 
 
 def edit(call: Call[Session], command: Edit) -> Reply:
@@ -122,10 +120,12 @@ def list_words(call: Call[Session], command: List) -> Reply:
         buttons.append(button(Text("Explain a word"), Add.path, group.id))
     if not exact and any(passes(may_change, call, each) for each in shown):
         buttons += (button(each.title or each.about, each.path, group.id) for each in (Edit, Remove))
-    if rest:
-        more = Text("Next", context="page")
-        buttons.append(next_page(more, List.path, group.id, command.page, search=command.search))
-    return Reply((Heading(Text("Glossary")), listed, *((Buttons(tuple(buttons)),) if buttons else ())))
+    blocks: list[Block] = [Heading(Text("Glossary")), listed]
+    if rest and command.search:  # A button has no room for the words.
+        blocks.append(Paragraph(Plural("And {n} more.", "And {n} more.", n=len(rest))))
+    elif rest:
+        buttons.append(next_page(Text("Next", context="page"), List.path, group.id, command.page))
+    return Reply((*blocks, Buttons(tuple(buttons))) if buttons else tuple(blocks))
 
 
 def _buttons(call: Call[Session], word: Word) -> tuple[Button, ...]:

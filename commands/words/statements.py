@@ -60,6 +60,7 @@ def ask_yearly(call: Call[Session], command: Yearly) -> Reply:
     group_id, seat = command.member
     own_texts.ask_member(call.tx, group_id, seat.number, call.at)
     own_texts.ask_in_a_year(call.tx, group_id, seat.number, call.at)
+    news.tell_again(call.tx, seat.person_id, f"{Confirm.path} {group_id}")  # In the words of last year.
     news.note_for_next(call.tx, seat.person_id, call.at)
     return Reply(())
 

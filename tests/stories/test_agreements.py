@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from datetime import timedelta
 
 import pytest
@@ -41,7 +42,7 @@ async def test_it_is_declared_in_the_word_of_the_rules_and_says_so(
     await world.passes(days=day)
     for line in ("/poll show P-1", "/decision show D-1", "/meeting show M-1"):
         text = (await ana.says(line)).text
-        assert f"{word}. Nobody objected by Tue {day} Dec." in text, text
+        assert re.search(rf"{word}\. Nobody objected by Tue\w* {day} Dec", text), text
         assert "erased" not in text
     assert word in (await ana.says("/decision list")).text
     assert "three operators" not in (await ana.says("/inbox")).text

@@ -8,11 +8,12 @@ from dataclasses import replace
 from datetime import datetime
 from typing import Any
 
+from bot.blocks import Buttons, Paragraph
 from bot.boundary import Field, Form, Input, Reply
 from bot.charters import read_charter
 from bot.commands import Lines
 from bot.daily import MAILED, Rhythm, in_a_week
-from bot.feature import Call, ChannelAdded
+from bot.feature import Call, ChannelAdded, ProposalPosted
 from bot.parse.spec import spec_of
 from bot.record import chain
 from bot.record.chain import Canonical
@@ -80,11 +81,16 @@ def open_poll(call: Call[Session], command: Open, **more: int | str) -> Reply:
         poll = open_now(call, poll, ready.roll, call.seat.number)
     details = details_of(tx, poll, group)
     if poll.asks_everybody:
-        return Reply(everybody_views.posted(poll))
-    if not details.rules.few:
-        return Reply(card.posted(details, again=series.rhythm.words() if series else None))
-    reason = translate(MORE_DAYS.source, group.language)
-    return Reply(card.posted(details, enough_from(tx, poll, poll.opens_at), reason))
+        posted = everybody_views.posted(poll)
+    elif details.rules.few:
+        reason = translate(MORE_DAYS.source, group.language)
+        posted = card.posted(details, enough_from(tx, poll, poll.opens_at), reason)
+    else:
+        posted = card.posted(details, again=series.rhythm.words() if series else None)
+    is_proposal = series is None and poll.method != Method.AVAILABILITY
+    for question in call.emit(ProposalPosted(poll.id)) if is_proposal else ():
+        posted += Paragraph(question), Buttons((button(poll, Text("Answer"), "words answer"),))
+    return Reply(posted)
 
 
 def must_be_new(tx: Session, new: Poll, *, again: bool) -> None:

@@ -12,8 +12,38 @@ down_revision = "0029"
 
 
 def upgrade() -> None:
+    own_words()
     check_ins()
     consequences_of_polls()
+
+
+def own_words() -> None:
+    """Three texts of a group's own, and its glossary."""
+    for column in ("terms", "proposal_question", "member_question"):
+        op.add_column("group", sa.Column(column, sa.String(), server_default="", nullable=False))
+    op.create_table(
+        "proposal_answer",
+        sa.Column("poll_id", sa.Integer(), sa.ForeignKey("poll.id"), primary_key=True, autoincrement=False),
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("question", sa.String(), nullable=False),
+        sa.Column("seq", sa.Integer(), nullable=False),
+    )
+    op.create_table(
+        "asked_member",
+        sa.Column("group_id", sa.Integer(), sa.ForeignKey("group.id"), primary_key=True),
+        sa.Column("participant", sa.Integer(), primary_key=True),
+        sa.Column("since", UtcDateTime(), nullable=False),
+    )
+    op.create_table(
+        "glossary_word",
+        sa.Column("group_id", sa.Integer(), sa.ForeignKey("group.id"), primary_key=True),
+        sa.Column("folded", sa.String(), primary_key=True),
+        sa.Column("key", sa.String(), nullable=False, unique=True),
+        sa.Column("word", sa.String(), nullable=False),
+        sa.Column("meaning", sa.String(), nullable=False),
+        sa.Column("author", sa.Integer(), nullable=False),
+        sa.Column("at", UtcDateTime(), nullable=False),
+    )
 
 
 def check_ins() -> None:
