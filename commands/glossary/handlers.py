@@ -119,7 +119,7 @@ def list_words(call: Call[Session], command: List) -> Reply:
     if can_use(call, spec_of(Add)):
         buttons.append(button(Text("Explain a word"), Add.path, group.id))
     if not exact and any(passes(may_change, call, each) for each in shown):
-        buttons += (button(each.title or each.about, each.path, group.id) for each in (Edit, Remove))
+        buttons += (button(each.title, each.path, group.id) for each in (Edit, Remove))
     blocks: list[Block] = [Heading(Text("Glossary")), listed]
     if rest and command.search:  # A button has no room for the words.
         blocks.append(Paragraph(Plural("And {n} more.", "And {n} more.", n=len(rest))))
@@ -130,7 +130,7 @@ def list_words(call: Call[Session], command: List) -> Reply:
 
 def _buttons(call: Call[Session], word: Word) -> tuple[Button, ...]:
     able = (Edit, Remove) if passes(may_change, call, word) else ()
-    return tuple(button(each.title or each.about, each.path, word.group_id, word=word.key) for each in able)
+    return tuple(button(each.title, each.path, word.group_id, word=word.key) for each in able)
 
 
 def find(call: Call[Session], typed: str, is_key: bool) -> Word:

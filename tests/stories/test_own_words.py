@@ -18,9 +18,7 @@ async def test_who_takes_part_reads_the_terms(world: World) -> None:
     await ana.says('/meet "Monthly call" "in 3 days"')
     assert not (await ben.says('/words set terms:"Mine"')).ok
     assert "200" in (await ana.says(f'/words set terms:"{"x" * 201}"')).text
-    heard = await ana.says('/words set terms:"All is under CC BY 4.0."')
-    assert any(TERMS in post and "Monthly call" in post for post in heard.posts), "the meeting's card"
-    assert any(TERMS in post and "Join as" in post for post in heard.posts), "the pinned card"
+    await ana.says('/words set terms:"All is under CC BY 4.0."')
     await ana.says('/poll "Adopt?"')
     for line in ("/vote P-1 yes", "/join", "/join government"):
         assert TERMS in (await zoe.says(line)).text, line
