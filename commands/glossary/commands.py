@@ -33,6 +33,7 @@ class Add(Command):
             hint=Text("A word needs letters or numbers."),
             read=_read_word,
             most=60,
+            is_word=True,
         ),
     ]
     meaning: Annotated[str, _MEANING]

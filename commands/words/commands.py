@@ -17,7 +17,9 @@ DECLARER: Final = "member with a statement"
 class Show(Command):
     path = "words"
     also = ("words show", "group words", "terms")
+    title = Text("Terms and questions")
     about = Text("See the group's terms and its own questions")
+    menu = Menu.MORE
     right = Right.ANYONE
     reads = True
     example = "/words"

@@ -33,7 +33,7 @@ _MEETINGS: Final = 20
 def show(call: Call[Session], command: Show) -> Reply:
     texts = own_texts.of_group(call.tx, call.group.id)
     edit = (Buttons((button(Text("Edit"), Set.path, call.group.id),)),) if call.coordinates else ()
-    return Reply((Heading(Text("Your own words")), _listed(texts), *edit))
+    return Reply((Heading(Text("Terms and questions")), _listed(texts), *edit))
 
 
 def _listed(texts: OwnTexts) -> Block:

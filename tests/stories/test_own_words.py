@@ -18,12 +18,19 @@ async def test_who_takes_part_reads_the_terms(world: World) -> None:
     await ana.says('/meet "Monthly call" "in 3 days"')
     assert not (await ben.says('/words set terms:"Mine"')).ok
     assert "200" in (await ana.says(f'/words set terms:"{"x" * 201}"')).text
-    await ana.says('/words set terms:"All is under CC BY 4.0."')
+    heard = await ana.says('/words set terms:"All is under CC BY 4.0."')
+    assert any(TERMS in post and "Monthly call" in post for post in heard.posts), "the meeting's card"
     await ana.says('/poll "Adopt?"')
     for line in ("/vote P-1 yes", "/join", "/join government"):
         assert TERMS in (await zoe.says(line)).text, line
     await ana.says("/member add @gus government")
     assert TERMS in (await gus.says("/vote P-1 yes")).text, "who was added reads them at their first step"
+
+
+async def test_the_card_of_a_new_group_has_the_terms(world: World) -> None:
+    ana = world.person("ana")
+    await ana.says("/group create Tea")
+    assert TERMS in (await ana.says('/words set terms:"All is under CC BY 4.0."')).post()
 
 
 async def test_the_window_shows_the_texts_and_an_empty_field_takes_one_away(world: World) -> None:
