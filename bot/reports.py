@@ -10,7 +10,7 @@ from datetime import datetime
 from enum import StrEnum
 from typing import Any, Generic
 
-from bot.blocks import Button
+from bot.blocks import Button, Entry
 from bot.frozen import frozen
 from bot.people import Group
 from bot.ports import T
@@ -108,3 +108,19 @@ class Share:
     what: Words
     """The head of its column: "Voted"."""
     counts: Mapping[str, int]
+
+
+@frozen(kw_only=True)
+class DecisionSummary:
+    """A decision for other programs. It has only what the public would read."""
+
+    entry: Entry
+    """As in the list of decisions, and so in the feed."""
+    poll: str
+    asked_at: datetime
+    adopted: bool | None
+    progress: str
+    """How far it is carried out: "under-way". Empty where there is nothing to carry out."""
+    is_done: bool
+    parts: Mapping[str, str]
+    """The progress of each part that was adopted, by its number."""

@@ -11,10 +11,11 @@ import os
 import re
 import tomllib
 from collections.abc import Callable, Iterator, Mapping
+from datetime import timedelta
 from difflib import get_close_matches
 from ipaddress import ip_network
 from pathlib import Path
-from typing import Any
+from typing import Annotated, Any
 from urllib.parse import urlsplit
 
 from dotenv.parser import parse_stream
@@ -22,10 +23,13 @@ from pydantic import Field, SecretStr, ValidationError, ValidationInfo, field_va
 from pydantic_settings import (
     BaseSettings,
     DotEnvSettingsSource,
+    NoDecode,
     PydanticBaseSettingsSource,
     SettingsConfigDict,
     SettingsError,
 )
+
+from bot.webhooks import Networks
 
 DATABASE = "sqlite:///convenor.db"
 ENV_FILE = ".env"
@@ -127,6 +131,22 @@ def _proxy(written: object) -> str:
         ) from None
 
 
+def _networks(written: object) -> Networks:
+    try:
+        return tuple(ip_network(each, strict=False) for each in re.split(r"[\s,]+", _text(written)))
+    except ValueError:
+        raise ValueError("write IP addresses or networks, with commas: 10.0.0.5, 192.168.0.0/16") from None
+
+
+def _long_time(written: object) -> timedelta:
+    """A year is never shorter here than in the calendar, and neither is a month."""
+    found = re.fullmatch(r"([0-9]{1,4}) ?(day|month|year)s?", _text(written).lower())
+    days = int(found[1]) * {"day": 1, "month": 31, "year": 366}[found[2]] if found else 0
+    if not 30 <= days <= 36_600:
+        raise ValueError("write a time from 30 days to 100 years, as in 2 years or 18 months")
+    return timedelta(days=days)
+
+
 _WEB = _address("http", "https")
 _READ: Mapping[str, Callable[[object], object]] = {
     "database_url": database_url,
@@ -140,6 +160,8 @@ _READ: Mapping[str, Callable[[object], object]] = {
     "trusted_proxy": _proxy,
     "start": _like(r"members|everybody|nobody", "write members, everybody or nobody"),
     "metrics_token": _token,
+    "forget": _long_time,
+    "webhook_networks": _networks,
     "smtp_url": _address("smtp", "smtps"),
     "imap_url": _address("imap", "imaps"),
     "mail_from": _like(
@@ -192,6 +214,12 @@ class Settings(BaseSettings):
     trusted_proxy: str | None = Field(None, validation_alias="CONVENOR_TRUSTED_PROXY")
     """We believe its `X-Forwarded-For`. It may be a network: containers get another address at each start."""
     metrics_token: SecretStr | None = Field(None, validation_alias="CONVENOR_METRICS_TOKEN")
+    forget: timedelta | None = Field(None, validation_alias="CONVENOR_FORGET")
+    """Who has been in no group for so long is warned, and then erased."""
+    webhook_networks: Annotated[Networks | None, NoDecode] = Field(
+        None, validation_alias="CONVENOR_WEBHOOK_NETWORKS"
+    )
+    """Private networks to which webhooks may go."""
     smtp_url: SecretStr | None = Field(None, validation_alias="CONVENOR_SMTP_URL")
     """The mail server. It may hold a password."""
     mail_from: str | None = Field(None, validation_alias="CONVENOR_MAIL_FROM")

@@ -21,6 +21,8 @@ from commands import (
     record,
     reminder,
     rota,
+    token,
+    webhook,
     words,
 )
 from storage.session import Session
@@ -44,4 +46,6 @@ FEATURES: tuple[Feature[Session], ...] = (
     record.feature,
     place.feature,
     glossary.feature,
+    token.feature,
+    webhook.feature,
 )

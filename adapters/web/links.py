@@ -20,6 +20,7 @@ from bot.addresses import AccountRef
 from bot.frozen import frozen
 from bot.ports import ADDRESSES, Clock, Unavailable, Vault
 from bot.system import new_key
+from bot.webhooks import Networks
 
 _SECRETS: Final = "secrets of commands"
 
@@ -101,13 +102,14 @@ class Links:
 
     def __init__(
         self, secret: str, url: str, clock: Clock, *, mails: bool = False, keeps_secrets: bool = False,
-        everybody_starts: bool = False,
+        everybody_starts: bool = False, webhook_networks: Networks = (),
     ) -> None:  # fmt: skip
         class OurTime(TimestampSigner):
             def get_timestamp(self) -> int:
                 return int(clock.now().timestamp())
 
         self.url, self.mails, self._clock = url, mails, clock
+        self.webhook_networks = webhook_networks
         self.together = Together(clock)
         self.keeps_secrets, self.everybody_starts = keeps_secrets, everybody_starts
         self._mail_key = hmac.digest(secret.encode(), b"marks of e-mails", "sha256")

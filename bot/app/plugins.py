@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     MakePlatform = Callable[[Settings, Mapping[str, Spec], Clock], Platform[Session]]
 
 FEATURES, PLATFORMS = "convenor.features", "convenor.platforms"
-OUR_PLATFORMS = ("console", "discord", "slack", "web")
+OUR_PLATFORMS = ("console", "discord", "slack", "web", "webhook")
 
 
 def installed(group: str) -> list[EntryPoint]:

@@ -12,6 +12,7 @@ from functools import partial
 from itertools import count
 from pathlib import Path
 
+from bot import webhooks
 from bot.app.plugins import all_features, outside_platforms
 from bot.app.watch import Watch
 from bot.engine import Engine
@@ -28,6 +29,7 @@ from commands import FEATURES
 from storage import copies
 from storage.database import Database
 from storage.jobs import StoredJobs
+from storage.person import forgetting
 from storage.session import Session
 from storage.store import Store
 from storage.vault import StoredVault
@@ -51,6 +53,8 @@ class App:
     async def start(self) -> None:
         """Continues what a dead instance left undone."""
         await self.jobs.recover(self.clock.now())
+        if self.engine.registry.forgets_after is not None:
+            await self.store.write(lambda tx: forgetting.plan_sweep(tx, self.clock.now()))
 
     async def serve(self) -> None:
         """Starts, and does by itself what becomes due."""
@@ -96,6 +100,7 @@ def build(
     web: Web | None = None,
     restores: bool = False,
     has_budgets: bool = True,
+    forgets_after: timedelta | None = None,
 ) -> App:
     """Opens the database, and makes its tables if it is empty. `gateways` by platform; `web`: our pages. Only with
     `restores` it may be a copy. Without budgets people can do everything as often as they like. Raises
@@ -113,7 +118,7 @@ def build(
     except BaseException:
         database.release()
         raise
-    registry = Registry(features, web, has_budgets=has_budgets)
+    registry = Registry(features, web, has_budgets=has_budgets, forgets_after=forgets_after)
     engine = Engine(registry, store, clock, key)
     jobs = StoredJobs(store)
     courier = Courier(registry, store, jobs, gateways, clock, card_rest)
@@ -172,7 +177,10 @@ async def run(settings: Settings, url: str, say: Callable[[str], None], greet: C
     web: WebPlatform[Session] = WebPlatform(settings, clock)
     gateways = {platform.name: platform.gateway for platform in (*served, web)}
     has_pages = bool(settings.web_url or settings.mails)
-    app = build(url, gateways, clock=clock, web=web.links if has_pages else None)
+    app = build(
+        url, {**gateways, webhooks.PLATFORM: web.webhooks}, clock=clock, web=web.links if has_pages else None,
+        forgets_after=settings.forget,
+    )  # fmt: skip
     server = Server(settings.web_host, settings.web_port, settings.trusted_proxy)
     secret = settings.secret_key.get_secret_value() if settings.secret_key else None
     services = Services(

@@ -14,7 +14,7 @@ feature = Feature[Session](
     about=Text("words that the group has explained"),
     commands=(
         Handler(commands.List, handlers.list_words),
-        Handler(commands.Add, handlers.add, undo=handlers.take_back),
+        Handler(commands.Add, handlers.add, window=handlers.add_window, undo=handlers.take_back),
         Handler(commands.Edit, handlers.edit, _GUARDS, window=handlers.window, undo=handlers.take_back),
         Handler(commands.Remove, handlers.remove, _GUARDS, undo=handlers.take_back),
     ),

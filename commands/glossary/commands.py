@@ -2,7 +2,7 @@
 
 from typing import Annotated, Final
 
-from bot.commands import Begin, Command, Line, Lines, Menu, Parsed, Record, Right, Whole
+from bot.commands import Begin, Command, Line, Lines, Menu, Record, Right, Whole
 from bot.text import Text
 from storage.glossary import Word
 
@@ -11,31 +11,16 @@ _WHICH = Record(WORD, about=Text("which word"), label=Text("Word"), words=True)
 _MEANING = Lines(about=Text("what it means"), label=Text("What does it mean?"), most=500)
 
 
-def _read_word(typed: str) -> str:
-    """Raises ValueError for signs alone."""
-    if not any(map(str.isalnum, typed)):
-        raise ValueError(typed)
-    return " ".join(typed.split()).rstrip(":= ")
-
-
 class Add(Command):
     path = "glossary add"
     title, submit = Text("Explain a word"), Text("Save")
     about = Text("Explain a word for the group")
+    form = ("word", "meaning")
     begins = (Begin(Text("Word for the glossary"), Text("Explain it for newcomers."), order=200),)
     example = Text('/glossary add PDP "Policy development process"')
 
-    word: Annotated[
-        str,
-        Parsed(
-            about=Text("a word, or several in quotes"),
-            label=Text("Word"),
-            hint=Text("A word needs letters or numbers."),
-            read=_read_word,
-            most=60,
-            is_word=True,
-        ),
-    ]
+    word: Annotated[str, Line(about=Text("a word, or several in quotes"), label=Text("Word"), most=560)]
+    """Without quotes the meaning comes with it, and the window parts them."""
     meaning: Annotated[str, _MEANING]
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime
@@ -25,6 +26,8 @@ from storage.glossary import Word
 from storage.session import Session
 
 MOST_WORDS: Final = 500
+LONGEST: Final = 60
+"""Characters of a word: so many fit behind `/help`."""
 LISTED, SUGGESTED = 10, 25
 WRITTEN: Final = Budget(
     member=30,
@@ -36,12 +39,31 @@ WRITTEN: Final = Budget(
 
 
 def add(call: Call[Session], command: Add) -> Reply:
-    if known := glossary.find(call.tx, call.group.id, command.word):
+    word = command.word.rstrip(":= ")
+    if not any(map(str.isalnum, word)):
+        raise malformed("word", Text("A name needs letters or numbers."))
+    if len(word) > LONGEST:
+        raise malformed(
+            "word", Text("Your text has {length} characters. {most} fit.", length=len(word), most=LONGEST)
+        )
+    if known := glossary.find(call.tx, call.group.id, word):
         text = Text("“{word}” is already explained: {meaning}", word=known.word, meaning=known.meaning)
         raise Refusal(text, buttons=_buttons(call, known)[:1])
     if glossary.count(call.tx, call.group.id) >= MOST_WORDS:
         raise Refusal(Text("A glossary has room for {n} words. Remove one first.", n=MOST_WORDS))
-    return _save(call, Add, call.key(), command.word, command.meaning.removeprefix("= "), None)
+    return _save(call, Add, call.key(), word, command.meaning, None)
+
+
+def add_window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
+    """`/glossary add PDP = Policy development process` has both in one text."""
+    typed = known.get("word", "")
+    parts = re.split(r"\s*[:=]\s*|\s[-–]\s", typed, maxsplit=1)
+    if len(parts) == 1 and typed.count(" ") > 1:
+        parts = typed.split(" ", 1)
+    if len(parts) == 1 or known.get("meaning"):
+        return form
+    values = dict(zip(("word", "meaning"), parts, strict=True))
+    return form.map_fields(lambda field: replace(field, value=values.get(field.name, field.value)))
 
 
 def edit(call: Call[Session], command: Edit) -> Reply:
@@ -110,7 +132,9 @@ def list_words(call: Call[Session], command: List) -> Reply:
     """A search for a word itself shows it alone, with what can be done to it."""
     every, group = glossary.of_group(call.tx, call.group.id, call.begins), call.group
     exact = [each for each in every if each.folded == glossary.as_sought(command.search)]
-    found = exact or [each for each in every if has_words(f"{each.word} {each.meaning}", folded(command.search))]
+    found = exact or [
+        each for each in every if has_words(f"{each.word} {each.meaning}", folded(command.search))
+    ]
     shown, rest = found[(command.page - 1) * LISTED :][:LISTED], found[command.page * LISTED :]
     listed: Block = Facts(tuple((verbatim(each.word), verbatim(each.meaning)) for each in shown))
     if not shown:
@@ -141,7 +165,9 @@ def find(call: Call[Session], typed: str, is_key: bool) -> Word:
 
 
 def suggest(call: Call[Session], typed: str, suits: Suits) -> Sequence[Suggestion]:
-    found = matching(glossary.of_group(call.tx, call.group.id, call.begins), typed, suits, lambda each: each.word)
+    found = matching(
+        glossary.of_group(call.tx, call.group.id, call.begins), typed, suits, lambda each: each.word
+    )
     return [Suggestion(each.word, verbatim(each.word)) for each in found[:SUGGESTED]]
 
 

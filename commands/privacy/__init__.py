@@ -1,18 +1,32 @@
-"""What is stored of a person: told, given to them, and erased when they say so."""
+"""What is stored of a person: told, given to them, and erased when they say so, or have long been in no group."""
 
 from __future__ import annotations
 
-from bot.feature import Feature, Handler, PollEnded
+from bot.feature import Feature, Handler, Lookup, Message, Overview, PollEnded
 from bot.text import Text
-from commands.privacy.commands import Erase, Export, Privacy
+from commands.privacy import commands, forgetting
 from commands.privacy.erasure import ERASED, erase, may_erase, poll_ended
 from commands.privacy.show import export, privacy
+from storage.person import forgetting as warnings
 from storage.session import Session
 
 feature = Feature[Session](
     name="privacy",
     about=Text("what I store about you, and how to get it and to erase it"),
-    commands=(Handler(Privacy, privacy), Handler(Export, export), Handler(Erase, erase, possible=may_erase)),
+    commands=(
+        Handler(commands.Privacy, privacy),
+        Handler(commands.Export, export),
+        Handler(commands.Erase, erase, possible=may_erase),
+        Handler(commands.Keep, forgetting.keep),
+        Handler(commands.Sweep, forgetting.sweep),
+        Handler(commands.Warned, forgetting.warned),
+        Handler(commands.Forget, forgetting.forget),
+    ),
+    records=(
+        Lookup(commands.SUBJECT, lambda call, typed, is_key: typed, lambda call, typed, suits: (), str),
+    ),
+    messages=(Message(forgetting.WARNING, forgetting.warning),),
+    overview=Overview(waits=(forgetting.needs,), sought=(warnings.WARNED,)),
     entries={ERASED: Text("Data erased")},
     on={PollEnded: poll_ended},
 )

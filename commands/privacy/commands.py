@@ -2,8 +2,9 @@
 
 from typing import Annotated
 
-from bot.commands import Command, Menu, Right, Scope, Whole
+from bot.commands import Command, Menu, Record, Right, Scope, Whole
 from bot.text import Text
+from storage.person import forgetting
 
 
 class Privacy(Command):
@@ -41,3 +42,41 @@ class Erase(Command):
     always_asks = True
     submit = Text("Erase my data")
     example = "/privacy erase"
+
+
+class Keep(Command):
+    path = "privacy keep"
+    title = Text("Keep my data")
+    about = Text("Keep your data though you are in no group")
+    right = Right.ANYONE
+    scope = Scope.NONE
+    example = "/privacy keep"
+
+
+# Timers, where the operator has set CONVENOR_FORGET
+
+SUBJECT = "privacy subject"
+
+
+class OfPerson(Command):
+    right = Right.CLOCK
+    scope = Scope.NONE
+
+    person: Annotated[str, Record(SUBJECT, about=Text("who"))]
+
+
+class Sweep(OfPerson):
+    path = forgetting.SWEEP
+    about = Text("Who has long been in no group is warned")
+    long = True
+
+
+class Warned(OfPerson):
+    path = "privacy warned"
+    about = Text("The warning has arrived")
+
+
+class Forget(OfPerson):
+    path = "privacy forget"
+    about = Text("Who was warned is erased")
+    long = True

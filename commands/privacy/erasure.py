@@ -26,15 +26,21 @@ ERASED, LEFT = "member.erased", "member.left"
 
 
 def erase(call: Call[Session], command: Erase) -> Reply:
-    person_id, tx = call.person.id, call.tx
-    if person_id is None:
+    if call.person.id is None:
         return views.nothing(erased=was_erased(call))
-    merge_people.lock(tx, person_id)
+    merge_people.lock(call.tx, call.person.id)
+    may_erase(call)
+    return replace(views.done(erase_person(call, call.person.id, is_asked=True)), is_farewell=True)
+
+
+def erase_person(call: Call[Session], person_id: int, *, is_asked: bool) -> list[str]:
+    """Returns the names of the groups that they leave by it. `is_asked`: by themselves. Else time does it, and lists
+    can add them again."""
+    tx = call.tx
     parts = personal_data.parts(tx, person_id)
     latest = _latest_seats(call, person_id, parts)
     current = {group_id: seat for group_id, seat in latest.items() if seat.until is None}
     removed = {group_id for group_id, seat in latest.items() if seat.removed}
-    may_erase(call)
     names = [part.group for part in parts if _is_of(part, current)]
     pseudonyms: dict[tuple[int, int], str] = {}
     for part in parts:
@@ -42,11 +48,13 @@ def erase(call: Call[Session], command: Erase) -> Reply:
         pseudonym = Text("participant {number}", number=part.number)
         pseudonyms[part.group_id, part.number] = write(pseudonym, group.reader, PlainMarkup())
         if group.stage is not Stage.CLOSED:
-            _leave_group(call, part, current[part.group_id] if _is_of(part, current) else None)
+            _leave_group(
+                call, part, current[part.group_id] if _is_of(part, current) else None, is_asked=is_asked
+            )
         elif _is_of(part, current):
             seats.end(tx, current[part.group_id].id, call.at)
-    erasure.erase(tx, person_id, pseudonyms, removed, call.at, call.key())
-    return replace(views.done(names), is_farewell=True)
+    erasure.erase(tx, person_id, pseudonyms, removed, call.at, call.key(), is_asked=is_asked)
+    return names
 
 
 def _is_of(part: Part, current: dict[int, MemberSeat]) -> bool:
@@ -78,19 +86,21 @@ def may_erase(call: Call[Session]) -> None:
         )
 
 
-def _leave_group(call: Call[Session], part: Part, seat: MemberSeat | None) -> None:
+def _leave_group(call: Call[Session], part: Part, seat: MemberSeat | None, *, is_asked: bool) -> None:
     """The person leaves the group, if they sit there, and the record says that nobody knows any more who it was."""
     tx, by = call.tx, part.number
     group = people.group_of(tx, part.group_id)  # Who has left it has no `context` there.
-    there = call.within(replace(tx.context(call.account, call.request.where, group.id), group=group))
-    at = there.at
+    there = call.within(
+        replace(tx.context(call.account if is_asked else None, call.request.where, group.id), group=group)
+    )
+    at, author = there.at, by if is_asked else None
     about = {"participant": by}
     if seat is not None:
         there.emit(MemberGone(by))
         seats.end(tx, seat.id, at)
-        record.append(tx, group.id, LEFT, at, by=by, subject=f"#{by}", facts=about)
+        record.append(tx, group.id, LEFT, at, by=author, subject=f"#{by}", facts=about)
         there.emit(MemberLeft(by))
-    record.append(tx, group.id, ERASED, at, by=by, subject=f"#{by}", facts=about)
+    record.append(tx, group.id, ERASED, at, by=author, subject=f"#{by}", facts=about)
 
 
 def poll_ended(call: Call[Session], event: PollEnded) -> None:

@@ -46,9 +46,12 @@ def erase(
     removed: Collection[int],
     at: datetime,
     fresh: str,
+    *,
+    is_asked: bool = True,
 ) -> None:
     """Nothing leads to the person afterwards. `pseudonyms` are the new names of their seats, by (group id, number).
-    `removed` are the groups from which a coordinator had removed them. `fresh` is a new key."""
+    `removed` are the groups from which a coordinator had removed them. `fresh` is a new key. Only who
+    has asked for it (`is_asked`) is kept off lists."""
     tx.flush()
     tx.promised = True
     # Whatever somebody did lately, the answer may have their name.
@@ -71,7 +74,7 @@ def erase(
         nobody = people.add_expected(tx, "", at, zone=(person.zone or person.heard_zone) if person else "")
         _give_seats(tx, person_id, group_id, number, nobody, pseudonym)
         forget_counted(tx, group_id)
-    erased_accounts.add(tx, accounts, removed, fresh)
+    erased_accounts.add(tx, accounts, removed, fresh, erased=is_asked)
     for table in (ACCOUNT, PERSON):
         _forget(tx, table, person_id)
 

@@ -118,7 +118,9 @@ async def test_help_knows_the_words_of_the_group(world: World) -> None:
     assert "Explained by ben" in (await cleo.whispers("/help pdp")).text
     assert "/help pdp" in (await cleo.says("/help pdpp")).text
     assert not (await world.person("zoe").whispers("/help pdp")).ok
-    assert "already explained" in (await cleo.says("/glossary add pdp Else")).text
+    assert "already explained" in (await cleo.says('/glossary add pdp "Else"')).text
+    for line in ("/glossary add SOI statement of interest", "/glossary add SOI = statement of interest"):
+        assert [field.value for field in (await cleo.opens(line)).fields] == ["SOI", "statement of interest"]
     assert not (await cleo.says("/glossary edit PDP Else")).ok
     assert not (await cleo.says("/glossary remove PDP")).ok
     assert (await ana.says('/glossary edit pdp "How policy is made"')).ok

@@ -17,6 +17,8 @@ def upgrade() -> None:
     consequences_of_polls()
     calm_channel()
     own_words()
+    other_tools()
+    hosts_forget()
 
 
 def one_card_for_a_meeting() -> None:
@@ -61,6 +63,47 @@ def calm_channel() -> None:
         table.drop_constraint("pk_called", type_="primary")
         table.drop_column("day")
         table.create_primary_key("pk_called", ["group_id", "person_id"])
+
+
+def other_tools() -> None:
+    """Tokens and webhooks."""
+    op.create_table(
+        "token",
+        sa.Column("key", sa.String(), primary_key=True),
+        sa.Column("account", sa.String(), nullable=False, index=True),
+        sa.Column("name", sa.String(), nullable=False),
+        sa.Column("hash", sa.String(), nullable=False, unique=True),
+        sa.Column("at", UtcDateTime(), nullable=False),
+    )
+    op.create_table(
+        "webhook",
+        sa.Column("key", sa.String(), primary_key=True),
+        sa.Column("group_id", sa.Integer(), sa.ForeignKey("group.id"), nullable=False, index=True),
+        sa.Column("number", sa.Integer(), nullable=False),
+        sa.Column("host", sa.String(), nullable=False),
+        sa.Column("since", UtcDateTime(), nullable=False),
+    )
+    op.create_table(
+        "webhook_heard",
+        sa.Column("webhook_key", sa.String(), sa.ForeignKey("webhook.key"), primary_key=True),
+        sa.Column("decision", sa.String(), primary_key=True),
+        sa.Column("digest", sa.String(), nullable=False),
+        sa.Column("is_done", sa.Boolean(), nullable=False),
+    )
+
+
+def hosts_forget() -> None:
+    op.create_table(
+        "forgetting",
+        sa.Column(
+            "person_id", sa.Integer(), sa.ForeignKey("person.id"), primary_key=True, autoincrement=False
+        ),
+        sa.Column("is_kept", sa.Boolean(), nullable=False),
+        sa.Column("at", UtcDateTime(), nullable=False),
+        sa.Column("is_warned", sa.Boolean(), nullable=False),
+        sa.Column("days", sa.Integer(), nullable=False),
+        sa.Column("counted_at", UtcDateTime(), nullable=False),
+    )
 
 
 def own_words() -> None:

@@ -211,9 +211,11 @@ async def opened(url: str, all_letters: bool = True, /, **settings: str) -> Asyn
     made: list[WebPlatform[Session]] = []
 
     def make(url: str, gateways: Mapping[str, Gateway], clock: Clock) -> App:
-        made.append(WebPlatform(Settings.model_validate(given), clock))
+        read = Settings.model_validate(given)
+        made.append(WebPlatform(read, clock))
         web = made[-1]
-        return build(url, {**gateways, "web": web.gateway}, clock=clock, web=web.links)
+        gateways = {**gateways, "web": web.gateway, "webhook": web.webhooks}
+        return build(url, gateways, clock=clock, web=web.links, forgets_after=read.forget)
 
     world = World(url, make)
     await world.stage.open()

@@ -1,0 +1,142 @@
+"""With CONVENOR_FORGET, people who have been in no group for that long are warned, and erased 30 days later.
+
+Erasing cannot be undone. So the days are counted one by one, and only after the warning has arrived.
+"""
+
+from __future__ import annotations
+
+import logging
+from collections.abc import Iterable
+from dataclasses import replace
+from datetime import timedelta
+from typing import Final
+
+from bot.addresses import ChannelRef
+from bot.blocks import Button, Buttons, Paragraph, Style
+from bot.boundary import Reply, View
+from bot.commands import Need
+from bot.daily import DAY, MAILED
+from bot.feature import Call, MessageContext
+from bot.refusals import Refusal
+from bot.text import Plural, Text, Words
+from commands.privacy.commands import Forget, Keep, Sweep, Warned
+from commands.privacy.erasure import erase_person
+from storage import news, outbox
+from storage.groups import links, people
+from storage.person import forgetting, merge_people
+from storage.person.forgetting import Forgetting
+from storage.session import Session
+
+log = logging.getLogger(__name__)
+
+WARNING: Final = "privacy warning"
+"""The message. Its subject is the id of the person."""
+NOTICE: Final = 30
+"""Days from the warning until the data is erased. One that has not arrived is sent again after as many."""
+A_DAY: Final = 200
+"""New warnings. On the first day there may be thousands to send."""
+_NEARLY_A_DAY: Final = timedelta(hours=20)
+"""Each start sweeps, too. That is no new day."""
+_KEEP: Final = Button(Text("Keep my data"), Keep.path, style=Style.PRIMARY)
+
+
+def sweep(call: Call[Session], command: Sweep) -> Reply:
+    tx, at, after = call.tx, call.at, call.registry.forgets_after
+    unwarned = 0
+    for each in forgetting.under_way(tx):
+        if after is None or each.counted_at > at or not forgetting.is_idle(tx, each.person_id, at - after):
+            forgetting.drop(tx, each.person_id)  # The setting is gone, the clock was wrong, or they are back.
+        elif at - each.counted_at >= _NEARLY_A_DAY:
+            unwarned += not each.is_warned
+            _count_day(call, each.model_copy(update={"days": each.days + 1, "counted_at": at}))
+    if unwarned:
+        log.warning(
+            "%d people are not erased: no warning reached them", unwarned, extra={"action": "not_warned"}
+        )
+    if after is not None:
+        for person_id in forgetting.to_warn(tx, at - after, A_DAY):
+            _warn(call, person_id)
+        forgetting.plan_sweep(tx, at + DAY)
+    return Reply(())
+
+
+def _count_day(call: Call[Session], state: Forgetting) -> None:
+    box = news.mailbox(call.tx, state.person_id)
+    came_back = box is not None and box.refused_at is not None and box.refused_at >= state.at
+    if state.days < NOTICE:
+        forgetting.keep(call.tx, state)
+    elif state.is_warned and not came_back:
+        forgetting.keep(call.tx, state)
+        outbox.add_timer(call.tx, Forget.path, str(state.person_id), call.at)
+    else:
+        _warn(call, state.person_id)
+
+
+def _warn(call: Call[Session], person_id: int) -> None:
+    """On each account, since some may be dead by now. A name on a list has none, and who was only invited was promised
+    no more e-mails: these need no warning."""
+    tx, box = call.tx, news.mailbox(call.tx, person_id)
+    is_unknown = box is None or box.account is None
+    forgetting.keep(tx, Forgetting(person_id=person_id, at=call.at, counted_at=call.at, is_warned=is_unknown))
+    for account in () if is_unknown else links.accounts(tx, person_id):
+        web = call.web
+        if account.platform != MAILED or (web is not None and web.mails and web.address_of(tx, account)):
+            outbox.post_once(tx, WARNING, str(person_id), str(ChannelRef.private(account)), call.at)
+
+
+def _text(days: int) -> Words:
+    return Plural(
+        "You have been in no group here for a long time. In {n} day I erase your name and accounts.",
+        "You have been in no group here for a long time. In {n} days I erase your name and accounts.",
+        n=days,
+    )
+
+
+def warning(context: MessageContext[Session]) -> View | None:
+    person_id = int(context.subject)
+    state, box = forgetting.of_person(context.tx, person_id), news.mailbox(context.tx, person_id)
+    if state is None or state.is_kept or box is None:
+        return None
+    stays = Paragraph(Text("Votes, polls and actions stay, with a number in place of your name."))
+    blocks = Paragraph(_text(NOTICE)), stays, Buttons((_KEEP,))
+    return View(blocks, box.reader, push=Text("Your data will be erased"), once_posted=Warned.path)
+
+
+def warned(call: Call[Session], command: Warned) -> Reply:
+    """The days count from now."""
+    state = forgetting.of_person(call.tx, int(command.person))
+    if state is not None and not state.is_kept:
+        arrived = {"is_warned": True, "days": 0, "counted_at": call.at}
+        forgetting.keep(call.tx, state.model_copy(update=arrived))
+    return Reply(())
+
+
+def forget(call: Call[Session], command: Forget) -> Reply:
+    """In a transaction of its own, so all is looked at once more."""
+    tx, person_id, after = call.tx, int(command.person), call.registry.forgets_after
+    merge_people.lock(tx, person_id)
+    state, person = forgetting.of_person(tx, person_id), people.person(tx, person_id)
+    is_due = state is not None and state.is_warned and state.days >= NOTICE
+    if is_due and person and after and forgetting.is_idle(tx, person_id, call.at - after):
+        erase_person(replace(call, person=person), person_id, is_asked=False)
+    return Reply(())
+
+
+def keep(call: Call[Session], command: Keep) -> Reply:
+    if call.person.id is None or call.registry.forgets_after is None:
+        raise Refusal(Text("Nothing of yours is about to be erased."))
+    forgetting.keep(
+        call.tx, Forgetting(person_id=call.person.id, is_kept=True, at=call.at, counted_at=call.at)
+    )
+    return Reply.of(Text("I keep your data. I write to you again before I erase it."))
+
+
+def needs(call: Call[Session]) -> Iterable[Need]:
+    state, after = forgetting.of_person(call.tx, call.person.id or 0), call.registry.forgets_after
+    if (
+        state is not None
+        and not state.is_kept
+        and after
+        and forgetting.is_idle(call.tx, state.person_id, call.at - after)
+    ):
+        yield Need(_text(max(NOTICE - state.days, 1)), (_KEEP,))

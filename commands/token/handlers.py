@@ -1,0 +1,79 @@
+"""People make, list and revoke their tokens. They concern no group, so no record tells of them."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Final
+
+from bot.blocks import Block, Button, Buttons, Facts, Heading, Option, Paragraph, Quote, Select
+from bot.boundary import Reply, Suggestion
+from bot.endings import ended
+from bot.feature import Call, Suits
+from bot.refusals import Refusal, malformed, not_found
+from bot.text import Code, Day, Text, verbatim
+from commands.token.commands import Add, List, Revoke
+from storage import tokens
+from storage.db.normalize import folded, matching
+from storage.session import Session
+from storage.tokens import Token
+
+MOST: Final = 10
+"""Of one person."""
+PREFIX: Final = "convenor_"
+"""Scanners find a token by it that somebody has published by mistake."""
+
+
+def _own(call: Call[Session]) -> list[Token]:
+    return [] if call.person.id is None else tokens.of_person(call.tx, call.person.id)
+
+
+def add(call: Call[Session], command: Add) -> Reply:
+    own = _own(call)
+    if call.person.id is None:
+        raise Refusal(Text("Join a group first."))
+    if len(own) >= MOST:
+        raise Refusal(Text("You have {n} tokens. Revoke one first.", n=len(own)))
+    if any(folded(each.name) == folded(command.name) for each in own):
+        raise malformed("name", Text("You already have a token with this name. Choose another name."))
+    secret = PREFIX + call.key()
+    tokens.add(call.tx, call.key(), call.account, command.name, secret, call.at)
+    blocks: list[Block] = [
+        Heading(Text("Token for {name}", name=command.name)),
+        Quote(Text("{line}", line=Code(secret)), copied=True),
+        Paragraph(Text("Copy it now: I show it only once. Who has it can do all that you can, also vote.")),
+    ]
+    if call.web is not None:
+        address = Code(f"{call.web.url}/api/commands")
+        blocks.append(Paragraph(Text("The tool sends its commands to {address}.", address=address)))
+    again = Text("You were given the token already. If you lost it, revoke it and make a new one.")
+    return Reply(tuple(blocks), instead=(Paragraph(again),))
+
+
+def list_tokens(call: Call[Session], command: List) -> Reply:
+    own, title = _own(call), Heading(Text("Tokens for other tools"))
+    new = Buttons((Button(Text("New token"), Add.path),))
+    if not own:
+        return Reply(
+            (title, Paragraph(Text("With a token, another tool can act for you. You have none.")), new)
+        )
+    made = Facts(tuple((verbatim(each.name), Text("since {day}", day=Day(each.at))) for each in own))
+    options = tuple(Option(verbatim(each.name), each.key) for each in own)
+    return Reply((title, made, new, Select(Text("Revoke token"), Revoke.path, (), "token", options)))
+
+
+def revoke(call: Call[Session], command: Revoke) -> Reply:
+    """It has no Undo: a token may be revoked because somebody else has it."""
+    tokens.remove(call.tx, command.token.key)
+    return Reply(ended(Text("Revoked:"), verbatim(command.token.name)))
+
+
+def find(call: Call[Session], typed: str, is_key: bool) -> Token:
+    for each in _own(call):
+        if each.key == typed if is_key else folded(each.name) == folded(typed):
+            return each
+    raise not_found(Text("You have no such token."), Button(Text("Tokens for other tools"), List.path))
+
+
+def suggest(call: Call[Session], typed: str, suits: Suits) -> Sequence[Suggestion]:
+    found = matching(_own(call), typed, suits, lambda each: each.name)
+    return [Suggestion(each.name, verbatim(each.name)) for each in found]

@@ -1,0 +1,135 @@
+"""What receivers hear, and when. An event says what happened. Its data say how the decision stands when it is sent, so
+a late try never brings back an older state."""
+
+from __future__ import annotations
+
+import json
+from datetime import datetime, timedelta
+from hashlib import sha256
+from typing import Any, Final
+
+from bot.addresses import ChannelRef
+from bot.boundary import Reply, View
+from bot.feature import Call, MessageContext, Registry
+from bot.people import Group
+from bot.record.chain import stamp
+from bot.reports import DecisionSummary
+from bot.text import Words
+from bot.text.writer import PlainMarkup, write
+from bot.webhooks import WebhookRequest
+from commands.webhook.commands import Check, Compare
+from storage import news, outbox, webhooks
+from storage.groups import people, seats
+from storage.session import Session
+from storage.webhooks import Webhook
+
+EVENT, TEST = "webhook event", "webhook test"
+"""Kinds of messages. The subject of an event has its type, its decision and its moment; that of a test its moment."""
+MADE, CHANGED, CARRIED_OUT = "decision.made", "decision.changed", "decision.carried_out"
+CHECK_AFTER: Final = timedelta(hours=1)
+
+
+def compare(call: Call[Session], command: Compare) -> Reply:
+    """Plans an event for each receiver that knows the decision otherwise than it is now."""
+    group_id, _, short = command.decision.partition("/")
+    tx, group = call.tx, people.group_of(call.tx, int(group_id))
+    people.lock(tx, group.id)
+    now = _summary(call.registry, tx, group, short, call.at)
+    if now is None:  # Other parts wait for their outcome.
+        return Reply(())
+    digest = sha256(json.dumps(_state(now, group)).encode()).hexdigest()
+    for webhook in webhooks.of_group(tx, group.id):
+        before = webhooks.heard(tx, webhook.key, short)
+        is_new = before is None and now.entry.at >= webhook.since
+        is_public = group.public_from is not None and group.public_from <= now.asked_at
+        if before.digest == digest if before else not (is_new or is_public):
+            continue
+        is_carried_out = now.is_done and not (before and before.is_done)
+        kind = MADE if is_new else CARRIED_OUT if is_carried_out else CHANGED
+        webhooks.hear(tx, webhook.key, short, digest, is_done=now.is_done)
+        outbox.post(tx, EVENT, f"{kind} {short} {stamp(call.at)}", webhook.address, call.at)
+        check_later(call, webhook)
+    return Reply(())
+
+
+def _summary(
+    registry: Registry[Session], tx: Session, group: Group, short: str, at: datetime
+) -> DecisionSummary | None:
+    told = (
+        each.overview.decision(tx, group.id, short, at)
+        for each in registry.features
+        if each.overview.decision
+    )
+    return next(filter(None, told), None)
+
+
+def _state(decision: DecisionSummary, group: Group) -> dict[str, Any]:
+    """`title` and `summary` are those of its entry in the Atom feed."""
+
+    def say(words: Words) -> str:
+        return write(words, group.reader, PlainMarkup())
+
+    return {
+        "title": f"{decision.entry.id} {say(decision.entry.title)}",
+        "summary": say(decision.entry.text),
+        "decision": decision.entry.id,
+        "poll": decision.poll,
+        "adopted": decision.adopted,
+        "progress": decision.progress,
+        "parts": dict(decision.parts),
+    }
+
+
+def event(context: MessageContext[Session]) -> View | None:
+    webhook, web = _receiver(context), context.registry.web
+    if webhook is None:
+        return None
+    kind, short, moment = context.subject.split()
+    group = people.group_of(context.tx, webhook.group_id)
+    now = _summary(context.registry, context.tx, group, short, context.at)
+    assert now is not None, "a decision is never deleted"
+    link = f"{web.url if web else ''}/{group.address or f'group-{group.id}'}/{short}"
+    updated = f"{now.entry.at:%Y-%m-%dT%H:%M:%SZ}"
+    entry = {"id": f"{link}#{updated}", "updated": updated, "link": link if group.address else None}
+    return _request(context, webhook, kind, moment, entry | _state(now, group))
+
+
+def test(context: MessageContext[Session]) -> View | None:
+    webhook = _receiver(context)
+    return None if webhook is None else _request(context, webhook, "webhook.test", context.subject, {})
+
+
+def _receiver(context: MessageContext[Session]) -> Webhook | None:
+    return webhooks.by_key(context.tx, ChannelRef.parse(context.address).channel)
+
+
+def _request(
+    context: MessageContext[Session], webhook: Webhook, kind: str, moment: str, data: dict[str, Any]
+) -> View:
+    """Without a request where its secret cannot be read: then it is given up, and coordinators hear of that."""
+    group, web = people.group_of(context.tx, webhook.group_id), context.registry.web
+    url, _, secret = (web.secret(context.tx, webhook.key) if web else "").partition(" ")
+    body = json.dumps({"type": kind, "timestamp": moment, "data": {"author": group.name, **data}})
+    since = datetime.fromisoformat(moment) if data else None
+    return View((), group.reader, webhook=WebhookRequest(url, secret, body, since) if secret else None)
+
+
+# When a receiver keeps failing
+
+
+def check_later(call: Call[Session], webhook: Webhook) -> None:
+    outbox.add_timer(call.tx, Check.path, webhook.key, call.at + CHECK_AFTER)
+
+
+def check(call: Call[Session], command: Check) -> Reply:
+    webhook = webhooks.by_key(call.tx, command.webhook)
+    if webhook is None:
+        return Reply(())
+    backlog = webhooks.backlog(call.tx, webhook.address)
+    if backlog.is_failing:
+        for seat in seats.coordinators(call.tx, webhook.group_id):
+            news.note(call.tx, seat.person_id, call.at, urgent=True)
+    elif backlog.waiting:
+        outbox.cancel_timers(call.tx, Check.path, webhook.key)
+        check_later(call, webhook)
+    return Reply(())
