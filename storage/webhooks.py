@@ -8,7 +8,7 @@ from sqlmodel import Field
 
 from bot.addresses import ChannelRef
 from bot.webhooks import PLATFORM
-from storage import outbox, vault
+from storage import outbox
 from storage.db.base import KeptText, Model, moment, table
 from storage.db.prepared import Statement, delete, insert, upsert
 from storage.db.query import one, row, rows, writes
@@ -65,12 +65,11 @@ def add(tx: Transaction, webhook: Webhook) -> None:
 
 
 def remove(tx: Transaction, webhook: Webhook) -> None:
-    """With its secret, and all that waits for it."""
+    """With all that waits for it."""
     tx.flush()
     tx.write(delete(OUTBOX, "address"), address=webhook.address)
     tx.write(delete(HEARD, "webhook_key"), webhook_key=webhook.key)
     tx.write(delete(WEBHOOK, "key"), key=webhook.key)
-    vault.forget(tx, webhook.key)
 
 
 @rows(Webhook)

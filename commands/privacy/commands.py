@@ -46,7 +46,7 @@ class Erase(Command):
 
 class Keep(Command):
     path = "privacy keep"
-    title = Text("Keep my data")
+    title = submit = Text("Keep my data")
     about = Text("Keep your data though you are in no group")
     right = Right.ANYONE
     scope = Scope.NONE

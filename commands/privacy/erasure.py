@@ -87,7 +87,7 @@ def may_erase(call: Call[Session]) -> None:
 
 
 def _leave_group(call: Call[Session], part: Part, seat: MemberSeat | None, *, is_asked: bool) -> None:
-    """The person leaves the group, if they sit there, and the record says that nobody knows any more who it was."""
+    """The person leaves the group, if they sit there. The record says that nobody knows any more who it was."""
     tx, by = call.tx, part.number
     group = people.group_of(tx, part.group_id)  # Who has left it has no `context` there.
     there = call.within(

@@ -51,7 +51,7 @@ def sweep(call: Call[Session], command: Sweep) -> Reply:
             _count_day(call, each.model_copy(update={"days": each.days + 1, "counted_at": at}))
     if unwarned:
         log.warning(
-            "%d people are not erased: no warning reached them", unwarned, extra={"action": "not_warned"}
+            "not erased, since no warning has reached them: %d", unwarned, extra={"action": "not_warned"}
         )
     if after is not None:
         for person_id in forgetting.to_warn(tx, at - after, A_DAY):

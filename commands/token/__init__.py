@@ -16,6 +16,6 @@ feature = Feature[Session](
         Handler(commands.Revoke, handlers.revoke),
     ),
     records=(
-        Lookup(commands.TOKEN, handlers.find, handlers.suggest, lambda token: str(token.name), named=True),
+        Lookup(commands.KIND, handlers.find, handlers.suggest, lambda token: str(token.name), named=True),
     ),
 )

@@ -6,12 +6,12 @@ from bot.commands import Command, Line, Menu, Record, Right, Scope
 from bot.text import Text
 from storage.tokens import Token
 
-TOKEN: Final = "token"
+KIND: Final = "token"
 
 
 class List(Command):
     path = "token"
-    also = ("token list", "tokens")
+    also = ("token list", "token show", "tokens")
     title = Text("Tokens for other tools")
     about = Text("See which tools can act for you")
     menu = Menu.MORE
@@ -43,6 +43,7 @@ class Add(Command):
 
 class Revoke(Command):
     path = "token revoke"
+    also = ("token remove", "token delete")
     title, submit = Text("Revoke token"), Text("Revoke token")
     about = Text("Stop a tool from acting for you")
     asks = Text("Revoke this token? The tool can do nothing for you any more.")
@@ -51,4 +52,4 @@ class Revoke(Command):
     scope = Scope.NONE
     example = Text('/token revoke "Web site"')
 
-    token: Annotated[Token, Record(TOKEN, about=Text("which token"), label=Text("Token"), words=True)]
+    token: Annotated[Token, Record(KIND, about=Text("which token"), label=Text("Token"), words=True)]

@@ -23,7 +23,7 @@ from bot.text.phrases import labelled, of_group
 from bot.webhooks import SECRET_PREFIX, Networks, may_reach
 from commands.webhook import events
 from commands.webhook.commands import Add, List, Remove, Resend, Test
-from storage import outbox, record, webhooks
+from storage import outbox, record, vault, webhooks
 from storage.db import numbers
 from storage.groups import groups, people
 from storage.session import Session
@@ -99,6 +99,7 @@ def added_post(context: MessageContext[Session]) -> View | None:
 def remove(call: Call[Session], command: Remove) -> Reply:
     host = command.webhook.host
     webhooks.remove(call.tx, command.webhook)
+    vault.forget(call.tx, command.webhook.key)
     record.append(
         call.tx, call.group.id, "webhook.removed", call.at, by=call.seat.number, facts={"host": host}
     )

@@ -22,10 +22,11 @@ from adapters.console.script import read_script
 from bot.addresses import AccountRef
 from bot.daily import MAILED
 from bot.ports import NewAddresses, SentLetter
-from storage import called, letters, outages
+from storage import called, letters, outages, webhooks
 from storage.database import Database
 from storage.groups import mailing_lists
 from storage.migrate import upgrade
+from storage.person import forgetting
 from storage.vault import StoredVault
 from tests import new_features
 from tests.stories.linking import bind, code_of
@@ -61,6 +62,11 @@ async def _add_the_rest(world: World) -> None:
     await world.app.store.write(lambda tx: called.add(tx, 1, 2))
     await world.app.store.write(lambda tx: outages.begin(tx, "slack:T1/", "no route", world.now, world.now))
     await world.app.store.write(lambda tx: mailing_lists.ask(tx, "tea@example.org", "c0de", 1, 1, world.now))
+    hook = webhooks.Webhook(key="h00k", group_id=1, number=1, host="example.org", since=world.now)
+    await world.app.store.write(lambda tx: webhooks.add(tx, hook))
+    await world.app.store.write(lambda tx: webhooks.hear(tx, hook.key, "D-1", "d1gest", is_done=False))
+    kept = forgetting.Forgetting(person_id=2, is_kept=True, at=world.now, counted_at=world.now)
+    await world.app.store.write(lambda tx: forgetting.keep(tx, kept))
     reader, until = AccountRef(MAILED, "", "1da"), world.now + timedelta(days=30)
     letter = SentLetter("m4rk", reader, (), "", world.now, until)
     await world.app.store.write(lambda tx: letters.keep(tx, letter))

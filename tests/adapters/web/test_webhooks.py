@@ -140,7 +140,7 @@ async def test_a_receiver_that_fails_gets_the_same_id_for_days_and_coordinators_
     assert len({(headers["webhook-id"], body) for headers, body in receiver.came}) == 1
     assert len(receiver.take()) == 13
     assert "keeps failing" not in (await ana.says("/inbox")).text
-    assert (await ana.says("/webhook test")).ok
+    assert (await ana.says("/webhook test 1")).ok
     assert [each["type"] for each in receiver.take()] == ["webhook.test"]
     assert "s3cret" not in caplog.text
     assert "whsec_" not in caplog.text

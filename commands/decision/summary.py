@@ -1,0 +1,31 @@
+"""A decision as other programs hear of it."""
+
+from __future__ import annotations
+
+from datetime import datetime
+
+from bot.parse.tokenizer import number_of
+from bot.reports import DecisionSummary
+from commands.decision import page
+from commands.decision.rules import Work
+from commands.poll.api import results
+from storage.polls import decisions, over
+from storage.session import Session
+
+
+def summary_of(tx: Session, group_id: int, short: str, at: datetime) -> DecisionSummary | None:
+    """None while parts wait for their outcome."""
+    decision = decisions.by_number(tx, group_id, number_of(short, "d"))
+    if decision is None:
+        return None
+    row = over.of(tx, decision.poll_id)
+    outcome = results.outcome_of(tx, row, public=True)
+    return DecisionSummary(
+        entry=page.entry(row, outcome),
+        poll=decision.poll,
+        asked_at=decision.asked_at,
+        adopted=outcome.adopted,
+        progress=decision.work,
+        is_done=decision.work == Work.DONE,
+        parts={},
+    )
