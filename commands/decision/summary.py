@@ -7,7 +7,8 @@ from datetime import datetime
 from bot.parse.tokenizer import number_of
 from bot.reports import DecisionSummary
 from commands.decision import page
-from commands.decision.rules import Work
+from commands.decision.progress import history_of
+from commands.decision.work import WHOLE, Work
 from commands.poll.api import results
 from storage.polls import decisions, over
 from storage.session import Session
@@ -20,12 +21,13 @@ def summary_of(tx: Session, group_id: int, short: str, at: datetime) -> Decision
         return None
     row = over.of(tx, decision.poll_id)
     outcome = results.outcome_of(tx, row, public=True)
+    now = history_of(tx, decision).progress(at)
     return DecisionSummary(
         entry=page.entry(row, outcome),
         poll=decision.poll,
         asked_at=decision.asked_at,
         adopted=outcome.adopted,
-        progress=decision.work,
-        is_done=decision.work == Work.DONE,
-        parts={},
+        progress=now.state.value if now.parts else "",
+        is_done=now.state is Work.DONE,
+        parts={number: part.state.value for number, part in now.parts.items() if number != WHOLE},
     )

@@ -6,6 +6,7 @@ from datetime import UTC, datetime
 
 from bot.boundary import Form
 from tests.stories.assembly import four
+from tests.surfaces.book import as_in_book
 from tests.world import World, text_of
 
 TERMS = "Terms for contributions: All is under CC BY 4.0."
@@ -35,6 +36,7 @@ async def test_the_card_of_a_new_group_has_the_terms(world: World) -> None:
 
 async def test_the_window_shows_the_texts_and_an_empty_field_takes_one_away(world: World) -> None:
     ana, ben, *_ = await four(world)
+    as_in_book("own-words", await ana.opens("/words set"))
     await ana.says(f'/words set terms:"CC BY" proposal:"{AFFECTED}"')
     form = await ana.opens("/words set")
     assert [field.value for field in form.fields] == ["CC BY", AFFECTED, ""]

@@ -120,6 +120,24 @@ async def test_a_decision_falls_is_carried_out_and_is_replaced(allowing: Site, r
     assert not receiver.came
 
 
+async def test_many_parts_are_one_event(allowing: Site, receiver: Receiver) -> None:
+    ana, *_ = people = await four(allowing.world)
+    await ana.says(f"/webhook add {receiver.url}")
+    await ana.says('/poll "Adopt the report?" parts:"Purpose | Scope | Fees"')
+    for person in people:
+        await person.says("/vote P-1 yes")
+    await allowing.world.passes(days=8)
+    for line in ('/decision status D-1 "done = 1, 2"', "/decision status D-1.3 done"):
+        assert (await ana.says(line)).ok
+    made, changed, done = receiver.take()
+    assert (made["type"], made["data"]["link"], done["type"]) == (
+        "decision.made",
+        None,
+        "decision.carried_out",
+    )
+    assert changed["data"]["parts"] == {"1": "done", "2": "done", "3": "not-started"}
+
+
 async def test_a_receiver_that_fails_gets_the_same_id_for_days_and_coordinators_hear_of_it(
     allowing: Site, receiver: Receiver, caplog: pytest.LogCaptureFixture
 ) -> None:
