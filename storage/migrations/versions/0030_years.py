@@ -17,6 +17,7 @@ def upgrade() -> None:
     consequences_of_polls()
     calm_channel()
     follow_up_and_reports()
+    settings_in_the_first_message()
     own_words()
     other_tools()
     hosts_forget()
@@ -75,6 +76,10 @@ def follow_up_and_reports() -> None:
     op.create_index("ix_action_poll", "action", ["group_id", "poll"])
     for column in ("sent_to", "questions"):
         op.add_column("digest", sa.Column(column, sa.String(), server_default="", nullable=False))
+
+
+def settings_in_the_first_message() -> None:
+    op.add_column("mailbox", sa.Column("is_first", sa.Boolean(), server_default=sa.true(), nullable=False))
 
 
 def other_tools() -> None:
