@@ -65,19 +65,16 @@ def add(call: Call[Session], command: Add) -> Reply:
 
 def _host(url: str, allowed: Networks) -> str:
     """Raises Refusal where it is known already that no webhook can go there. A name is checked when it is called."""
-    try:
+    scheme = host = ""
+    with suppress(ValueError):
         parts = urlsplit(url)
-        host = (parts.hostname or "").encode("idna").decode()
-        fits = is_link(url) and parts.port != 0 and (parts.scheme == "https" or bool(allowed))
-    except ValueError:
-        fits = False
-    if not fits:
-        raise Refusal(
-            Text("Write an address that starts with {secure}.", secure=Code("https://")), Why.MALFORMED
-        )
+        if is_link(url) and parts.port != 0:
+            scheme, host = parts.scheme, (parts.hostname or "").encode("idna").decode()
+    if not host or (scheme != "https" and not allowed):
+        raise Refusal(Text("Write an address that starts with {secure}.", secure=Code("https://")), Why.MALFORMED)
     with suppress(ValueError):  # It is a name.
         address = "127.0.0.1" if host.rstrip(".") == "localhost" else host
-        if not may_reach(address, allowed, is_encrypted=parts.scheme == "https"):
+        if not may_reach(address, allowed, is_encrypted=scheme == "https"):
             text = Text("Webhooks cannot go to this address. The person who runs this server can allow it.")
             raise Refusal(text, Why.NOT_ALLOWED)
     return host

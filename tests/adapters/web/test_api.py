@@ -53,7 +53,7 @@ async def test_lines_paths_buttons_and_windows(site: Site) -> None:
     as_played = (await ana.says("/inbox")).step.to_json()
     assert [*posted] == [*as_played, "buttons", "window", "file"]
     assert (posted["by"], posted["said"], posted["ok"], posted["code"]) == ("ben", line, True, None)
-    assert site.world.card("Green tea?")
+    assert "Green tea?" in (await ana.says("/poll list")).text
     voted = await tool.sends({"path": "poll vote", "values": {"poll": "P-1", "choice": "no", "group": "Tea"}})
     assert "You voted" in voted["text"]
 
@@ -114,7 +114,7 @@ async def test_a_request_that_is_repeated_with_its_key_is_done_once(site: Site) 
     tool = await tool_of(site, ana)
     for _ in range(2):
         assert (await tool.says('/action add "Buy tea"', **{"Idempotency-Key": "7"}))["ok"]
-    assert (await ana.says("/action list")).text.count("Buy tea") == 1
+    assert "A-2" not in (await ana.says("/action list")).text
 
 
 async def test_what_is_no_request_and_too_many(site: Site, caplog: pytest.LogCaptureFixture) -> None:
@@ -124,7 +124,7 @@ async def test_what_is_no_request_and_too_many(site: Site, caplog: pytest.LogCap
         await tool_of(site, ben),
         Tool(site.visitor(), "convenor_x"),
     )
-    odd = (b"", b"[" * 5000, [], {}, {"line": "/me", "path": "me"}, {"path": "me", "values": {"a": []}},
+    odd: Any = (b"", b"[" * 5000, [], {}, {"line": "/me", "path": "me"}, {"path": "me", "values": {"a": []}},
            {"lines": "/me"}, b'{"line": "\\ud800"}')  # fmt: skip
     for body in odd:
         assert (await tool.sends(body))["code"] == "malformed"
