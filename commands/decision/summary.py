@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-from datetime import datetime
-
+from bot.feature import Call
 from bot.parse.tokenizer import number_of
 from bot.reports import DecisionSummary
 from commands.decision import page
@@ -14,16 +13,17 @@ from storage.polls import decisions, over
 from storage.session import Session
 
 
-def summary_of(tx: Session, group_id: int, short: str, at: datetime) -> DecisionSummary | None:
+def summary_of(call: Call[Session], short: str) -> DecisionSummary | None:
     """None while parts wait for their outcome."""
-    decision = decisions.by_number(tx, group_id, number_of(short, "d"))
+    tx = call.tx
+    decision = decisions.by_number(tx, call.group.id, number_of(short, "d"))
     if decision is None:
         return None
     row = over.of(tx, decision.poll_id)
     outcome = results.outcome_of(tx, row, public=True)
-    now = history_of(tx, decision).progress(at)
+    now = history_of(tx, decision).progress(call.at)
     return DecisionSummary(
-        entry=page.entry(row, outcome),
+        entry=page.entry(call, row, outcome),
         poll=decision.poll,
         asked_at=decision.asked_at,
         adopted=outcome.adopted,

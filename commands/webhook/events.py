@@ -9,11 +9,12 @@ from hashlib import sha256
 from typing import Any, Final
 
 from bot.addresses import ChannelRef
-from bot.boundary import Reply, View
+from bot.boundary import Door, Nobody, Reply, Request, View
 from bot.feature import Call, MessageContext, Registry
-from bot.people import Group
+from bot.people import Group, Person
 from bot.record.chain import stamp
 from bot.reports import DecisionSummary
+from bot.system import new_key
 from bot.text import Words
 from bot.text.writer import PlainMarkup, write
 from bot.webhooks import WebhookRequest
@@ -55,11 +56,13 @@ def compare(call: Call[Session], command: Compare) -> Reply:
 def _summary(
     registry: Registry[Session], tx: Session, group: Group, short: str, at: datetime
 ) -> DecisionSummary | None:
-    told = (
-        each.overview.decision(tx, group.id, short, at)
-        for each in registry.features
-        if each.overview.decision
-    )
+    """It is asked for as by the public."""
+    request = Request("", Nobody.PUBLIC, ChannelRef("", "", ""), Door.PAGE)
+    call = Call(
+        tx=tx, at=at, request=request, person=Person(None, ""), reader=group.reader, key=new_key, registry=registry,
+        group_or_none=group,
+    )  # fmt: skip
+    told = (each.overview.decision(call, short) for each in registry.features if each.overview.decision)
     return next(filter(None, told), None)
 
 
