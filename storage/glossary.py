@@ -46,7 +46,9 @@ def as_sought(word: str) -> str:
     return folded(word).strip("?!.,:;¿¡？！。\"'“”«» ")
 
 
-def keep(tx: Transaction, group_id: int, key: str, word: str, meaning: str, author: int, at: datetime) -> None:
+def keep(
+    tx: Transaction, group_id: int, key: str, word: str, meaning: str, author: int, at: datetime
+) -> None:
     """Adds a word, or gives it another meaning."""
     values = {"key": key, "word": word, "meaning": meaning, "author": author, "at": at}
     tx.write(_KEEP, group_id=group_id, folded=as_sought(word), **values)

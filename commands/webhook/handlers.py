@@ -71,7 +71,9 @@ def _host(url: str, allowed: Networks) -> str:
         if is_link(url) and parts.port != 0:
             scheme, host = parts.scheme, (parts.hostname or "").encode("idna").decode()
     if not host or (scheme != "https" and not allowed):
-        raise Refusal(Text("Write an address that starts with {secure}.", secure=Code("https://")), Why.MALFORMED)
+        raise Refusal(
+            Text("Write an address that starts with {secure}.", secure=Code("https://")), Why.MALFORMED
+        )
     with suppress(ValueError):  # It is a name.
         address = "127.0.0.1" if host.rstrip(".") == "localhost" else host
         if not may_reach(address, allowed, is_encrypted=scheme == "https"):

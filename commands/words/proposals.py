@@ -50,7 +50,9 @@ def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
 def answer(call: Call[Session], command: Answer) -> Reply:
     asked = may_answer(call, command.poll)
     if command.text != asked.text:
-        seq = record.note(call, "words.answered", command.poll, {"question": asked.question}, text=command.text)
+        seq = record.note(
+            call, "words.answered", command.poll, {"question": asked.question}, text=command.text
+        )
         own_texts.answer_proposal(call.tx, command.poll.id, seq)
     return Reply.of(saved(command.text))
 

@@ -104,7 +104,9 @@ def ask_member(tx: Transaction, group_id: int, participant: int, at: datetime) -
 
 @row(int)
 def is_asked(group_id: int, participant: int) -> Statement:
-    return sa.select(ASKED.c.participant).where(ASKED.c.group_id == group_id, ASKED.c.participant == participant)
+    return sa.select(ASKED.c.participant).where(
+        ASKED.c.group_id == group_id, ASKED.c.participant == participant
+    )
 
 
 @rows(AskedMember)

@@ -39,7 +39,11 @@ def unopposed(tx: Session, poll: Poll, at: datetime) -> Evidence | None:
     needed = needed_in(tx, poll.group_id, turnout, poll.method, poll.opens_at, poll.closes_at).later
     rules = rules_of(poll)
     has_quorum = rules.quorum or rules.group_quorum or rules.groups  # Only votes reach it.
-    if (has_quorum and counted.too_few) or not backers - {poll.opener} or len(backers) < max(needed, rules.least):
+    if (
+        (has_quorum and counted.too_few)
+        or not backers - {poll.opener}
+        or len(backers) < max(needed, rules.least)
+    ):
         return None
     in_favour = max(counted.in_favour or 0, len(backers))
     silent = min(counted.silent, counted.seats - in_favour)
