@@ -9,6 +9,7 @@ from commands import (
     decision,
     digest,
     family,
+    glossary,
     group,
     letter,
     meeting,
@@ -23,6 +24,9 @@ from commands import (
     report,
     request,
     rota,
+    token,
+    webhook,
+    words,
 )
 from storage.session import Session
 
@@ -31,6 +35,7 @@ FEATURES: tuple[Feature[Session], ...] = (
     privacy.feature,
     group.feature,
     charter.feature,
+    words.feature,
     member.feature,
     poll.feature,
     objection.feature,
@@ -46,4 +51,7 @@ FEATURES: tuple[Feature[Session], ...] = (
     report.feature,
     record.feature,
     place.feature,
+    glossary.feature,
+    token.feature,
+    webhook.feature,
 )
