@@ -179,7 +179,8 @@ class Assign(OfAction):
     example = "/action assign A-1 @ben"
 
     who: Annotated[
-        Owners, Record("owners", about=Text("who does it"), label=Text("Who does it?"), words=True)
+        Owners | Receiver,
+        Record("owners or group", about=Text("who does it"), label=Text("Who does it?"), words=True),
     ]
 
 

@@ -166,7 +166,6 @@ def choose(call: Call[Session], command: Choose) -> Reply:
     subject = " ".join((part.key, _version(part), *(f"{each.number}:{each.text_seq}" for each in proposed)))
     ranking = asking.open_binding_poll(
         call, _in_group(call, question), purpose=PURPOSE, subject=subject, ranking=labels,
-        secret=part.visibility == "secret",
         text="\n\n".join(f"{name}: {text}" for name, text in zip(names, texts, strict=True)),
         lasts=command.closes - call.at if command.closes else _WEEK,
     )  # fmt: skip
