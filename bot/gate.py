@@ -8,9 +8,10 @@ made by `outcome_of(…, public=call.is_outside)`, and one thing that names anot
 from __future__ import annotations
 
 from dataclasses import replace
+from datetime import datetime
 
 from bot.boundary import Nobody
-from bot.feature import Call
+from bot.feature import Call, Registry
 from bot.people import Group, Person
 from bot.ports import T
 from bot.refusals import Refusal
@@ -33,6 +34,12 @@ def shows_id(call: Call[T], short: str) -> bool:
         return shows(call, kind, call.registry.records[kind].find(call, short, False))
     except Refusal:
         return False
+
+
+def is_public(registry: Registry[T], group: Group, kind: str, thing: object, at: datetime) -> bool:
+    """Whether everybody can open the page of a thing now: for messages, which nobody asked for."""
+    began, since = registry.records[kind].began(thing), group.public_from
+    return bool(group.address) and since is not None and began is not None and since <= min(began, at)
 
 
 def as_public(call: Call[T], group: Group) -> Call[T]:

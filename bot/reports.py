@@ -23,6 +23,8 @@ class Section(StrEnum):
     DECIDED = "decided"
     UNDECIDED = "undecided"
     """What ended without a decision: a tie, too few votes, cancelled."""
+    MINUTES = "minutes"
+    """Of meetings that ended. Only e-mails have them."""
     OPEN = "open"
     """What one can vote on now. `Item.at` is when it closes."""
     STANDING = "standing"
@@ -75,6 +77,8 @@ class Item:
     """What it is about, where it is `Section.STANDING`."""
     about: str = ""
     """The short id of the thing, where it may be a topic of a meeting. There it stands once."""
+    short: str = ""
+    """The short id of the page to which its title leads in an e-mail."""
 
 
 class Result(StrEnum):

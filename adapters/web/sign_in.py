@@ -78,7 +78,7 @@ class Errand:
 
 
 _ENTER: Final = (
-    Text("Your link"),
+    Text("Open your inbox in Convenor"),
     Text("With this link you get in, once. It is good for 30 days."),
     Text("Open my inbox"),
 )
@@ -94,7 +94,7 @@ ENTERING: Final = Errand(
     lambda address: Text("Open the link that we sent to {address}, and you are in.", address=address),
 )
 POSTING: Final = Errand(
-    Text("Your link"),
+    Text("One more press posts what you wrote"),
     Text("With this link you post what you wrote."),
     Text("Read and post"),
     lambda address: Text("Open the link that we send to {address} to post it.", address=address),
@@ -259,15 +259,18 @@ class SignIn(Generic[T]):
         except GatewayError as fault:
             log.warning("no e-mail: %s", fault, extra={"action": "mail_failed"})
 
-    async def confirm(self, who: Pass, done: Words, reader: Reader, request_id: str) -> None:
+    async def confirm(self, who: Pass, done: Words, reader: Reader, request: Request) -> None:
         """Tells the one to whom a link was sent what was done with it: somebody else may have it."""
         if address := await self.address_of(who):
+            call = await self._engine.store.read(lambda tx: self._engine.call(tx, request, request.given))
+            group = call.group_or_none if call.seat_or_none else None
             if_not = Text("If that was not you, open your inbox, change it, and end all your links.")
             letter = Letter(
                 to=address, subject=write(done, reader, _PLAIN), said=(Paragraph(done), Paragraph(if_not)),
                 reader=reader, label=Text("Open my inbox"), link=self._links.link(Pass(who.user)),
+                groups=() if group is None else (group.id,),
             )  # fmt: skip
-            await self.send(letter, self._links.mark(request_id))
+            await self.send(letter, self._links.mark(request.id))
 
     async def address_of(self, who: Pass) -> str:
         """Their e-mail address, where we know it and can read it."""

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from bot.feature import Feature, GroupBegan, Handler, Lookup, Message, Overview
 from bot.text import Text
-from commands.digest import commands, handlers, page
+from commands.digest import commands, handlers, letter, page
 from storage import outbox
 from storage.groups import page as group_page
 from storage.session import Session
@@ -25,6 +25,6 @@ feature = Feature[Session](
         Message(outbox.REMOVED, lambda context: None),
     ),
     on={GroupBegan: handlers.group_began},
-    overview=Overview(below=handlers.digests_of),
+    overview=Overview(news=letter.this_week, below=handlers.digests_of),
     entries={"digest.scheduled": Text("Rhythm of the weekly post changed")},
 )

@@ -84,7 +84,7 @@ class Minutes:
             return Text("No member said that they were there.")
         return Text("{n} of {m} came.", n=came, m=max(came, self.members))
 
-    def _in_short(self) -> Words:
+    def in_short(self) -> Words:
         counts = (
             Plural("{n} decision", "{n} decisions", n=len(self._results(Result.DECISION))),
             Plural("{n} proposal", "{n} proposals", n=len(self._results(Result.PROPOSAL))),
@@ -108,14 +108,14 @@ class Minutes:
             return heading, state, Buttons((views.plan_again(self.meeting), self._was_there())), small
         return (
             heading,
-            State(Text("Ended."), self._in_short(), Tone.DONE),
+            State(Text("Ended."), self.in_short(), Tone.DONE),
             Buttons((read(self.meeting),)),
             small,
         )
 
     def reply(self) -> tuple[Block, ...]:
         """Tells the channel."""
-        return State(Text("Minutes:"), self._in_short()), Buttons((read(self.meeting), self._was_there()))
+        return State(Text("Minutes:"), self.in_short()), Buttons((read(self.meeting), self._was_there()))
 
     # The text
 
@@ -169,14 +169,17 @@ class Minutes:
             return Text("Began {began}.", began=began)
         return Text("Began {began}. Ended {ended}.", began=began, ended=Deadline(self.ended_at))
 
+    def results(self) -> Iterator[Words]:
+        yield from _section(Text("Decisions"), [*self._results(Result.DECISION), *self._proposals()])
+        yield from _section(Text("Actions"), self._results(Result.ACTION))
+
     def parts(self) -> Sequence[Words]:
         """The title, decisions and actions, each topic, when it was, and who was there."""
         if self.is_empty:
             return views.title(self.meeting, self.group), Text("Did not take place.")
         return self.approved or (
             self.title(),
-            *_section(Text("Decisions"), [*self._results(Result.DECISION), *self._proposals()]),
-            *_section(Text("Actions"), self._results(Result.ACTION)),
+            *self.results(),
             *self._topics(),
             *_section(Text("Also during that time"), self._below(ELSEWHERE)),
             lines(self._hours(), *self._people()),

@@ -50,7 +50,14 @@ def _ended(context: ReportContext[Session], section: Section) -> Iterable[Item]:
         if section is (Section.DECIDED if is_answered else Section.COMING if urgent else Section.UNDECIDED):
             text = outcome.full if context.coordinates else outcome.brief
             at = row.decision.decided_at if row.decision else poll.ended_at or poll.closes_at
-            yield Item(at, text, title=poll.question, card=(CARD, poll.key), urgent=urgent)
+            yield Item(
+                at,
+                text,
+                title=poll.question,
+                card=(CARD, poll.key),
+                urgent=urgent,
+                short=outcome.decision or poll.short,
+            )
 
 
 def _had_too_few(outcome: Outcome) -> bool:
@@ -65,7 +72,7 @@ def to_vote_on(context: ReportContext[Session]) -> Iterable[Item]:
         if poll.closes_at > context.at and not is_done:  # Else it is about to be counted.
             text = Text("Closes {closes}.", closes=When(poll.closes_at))
             card, about = (CARD, poll.key), "" if poll.method == Method.AVAILABILITY else poll.short
-            yield Item(poll.closes_at, text, title=poll.question, card=card, about=about)
+            yield Item(poll.closes_at, text, title=poll.question, card=card, about=about, short=poll.short)
 
 
 def commented(context: ReportContext[Session]) -> Iterable[Item]:

@@ -6,7 +6,7 @@ from datetime import datetime, timedelta
 
 from bot.feature import Call
 from commands.poll.values import RESULT
-from storage import outbox
+from storage import news, outbox
 from storage.groups import groups
 from storage.polls import polls
 from storage.polls.polls import Poll
@@ -19,12 +19,13 @@ SHARED = timedelta(minutes=5)
 def announce_result(tx: Session, poll: Poll, at: datetime) -> None:
     """One post in each channel, for a poll that closes. It waits for other polls that close soon, and they share it."""
     channels = list(groups.homes(tx, poll.group_id))
+    last = polls.last_close(tx, poll.group_id, at + SHARED)
+    news.note_by_mail(tx, poll.group_id, max(at, last or at))
     for key in polls.closed_since(tx, poll.group_id, at - SHARED):
         if outbox.hold_back(tx, RESULT, key) == len(channels):
             polls.change(tx, poll.id, told_in=key)
             return
     polls.change(tx, poll.id, told_in=poll.key)
-    last = polls.last_close(tx, poll.group_id, at + SHARED)
     for channel in channels:
         outbox.post(tx, RESULT, poll.key, channel, max(at, last or at))
 
@@ -34,5 +35,6 @@ def announce_again(call: Call[Session], poll: Poll) -> None:
     waits leaves the poll out, so nothing is told twice."""
     subject = call.key()
     polls.change(call.tx, poll.id, told_in=subject)
+    news.note_by_mail(call.tx, poll.group_id, call.at)
     for channel in groups.homes(call.tx, poll.group_id):
         outbox.post(call.tx, RESULT, subject, channel, call.at)

@@ -1,0 +1,94 @@
+"""Titles in e-mails are links: to the public page of their thing, or else the reader's own."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping, Sequence
+from contextlib import suppress
+from dataclasses import field
+from html import escape, unescape
+from typing import Final
+
+from adapters.web.links import Links, Pass
+from adapters.web.markup import PLATFORM, LetterMarkup
+from bot import gate
+from bot.addresses import AccountRef, ChannelRef, MessageRef
+from bot.blocks import Block
+from bot.boundary import Door, Reader, Request
+from bot.engine import Engine
+from bot.frozen import frozen
+from bot.news import GROUP_MARK
+from bot.parse.spec import GROUP
+from bot.ports import T
+from bot.refusals import Refusal
+from bot.text.plain import plain
+
+_OWN_PAGE: Final = re.compile(r'<a href="(/[^"]*)">(.*?)</a>', re.DOTALL)
+
+
+@frozen
+class _Linking(LetterMarkup):
+    """Writes the address behind each title. `seen` gathers where they lead."""
+
+    urls: Mapping[str, str] = field(default_factory=dict)
+    seen: list[MessageRef] = field(default_factory=list)
+
+    def link(self, written: str, to: MessageRef) -> str:
+        self.seen.append(to)
+        url = self.urls.get(_path(to))
+        return f"{written} {url}" if url else written
+
+
+def _path(to: MessageRef) -> str:
+    return "/".join(("", *filter(None, (to.channel.channel, to.message))))
+
+
+async def title_links(
+    engine: Engine[T], links: Links, account: AccountRef, blocks: Sequence[Block]
+) -> dict[str, str]:
+    """The whole address for each title that `bot.news.linked` made, by the path that pages would give it. A personal
+    one never opens more than its thing: else a forwarded e-mail would hold many keys to the inbox."""
+    markup = _Linking()
+    plain(blocks, Reader(), buttons=False, markup=markup)
+    titles = {
+        to for to in markup.seen if to.channel.platform == PLATFORM and to.channel.channel[:1] == GROUP_MARK
+    }
+
+    def look(tx: T) -> dict[str, str]:
+        urls = {}
+        for to in titles:
+            given = {GROUP: to.channel.channel[1:]}
+            call = engine.call(tx, Request("", account, ChannelRef.private(account), Door.PRESS), given)
+            kind, _ = engine.registry.letters[to.message[0].casefold()]
+            with suppress(Refusal):
+                thing = engine.registry.records[kind].find(call, to.message, False)
+                if gate.is_public(engine.registry, call.group, kind, thing, call.at):
+                    urls[_path(to)] = f"{links.url}/{call.group.address}/{to.message}"
+                else:
+                    show = next(
+                        each for each in engine.specs.values() if to.message[:2] in each.command.pages
+                    )
+                    given[show.params[0].name] = thing.key
+                    urls[_path(to)] = links.link(Pass(account.user, show.path, given, is_limited=True))
+        return urls
+
+    return await engine.store.read(look) if titles else {}
+
+
+def as_text(blocks: Sequence[Block], reader: Reader, urls: Mapping[str, str]) -> str:
+    """Each block is a paragraph, and each link has a line of its own."""
+    parts = (plain((block,), reader, buttons=False, markup=_Linking(urls=urls)) for block in blocks)
+    text = "\n\n".join(filter(None, parts))
+    for url in urls.values():
+        text = re.sub(rf" ({re.escape(url)})(?!\S)", r"\n\1", text).replace(f"\n{url} ", f"\n{url}\n")
+    return text
+
+
+def in_html(html: str, urls: Mapping[str, str]) -> str:
+    """Pages link by paths, which lead nowhere from an e-mail. Without a whole address only their words stay."""
+
+    def whole(link: re.Match[str]) -> str:
+        url = urls.get(unescape(link[1]))
+        return f'<a href="{escape(url)}">{link[2]}</a>' if url else link[2]
+
+    return _OWN_PAGE.sub(whole, html)

@@ -1,0 +1,102 @@
+"""Results, minutes and the week in the daily message of people without a chat."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from datetime import datetime, timedelta
+from typing import Final
+
+from bot.blocks import Block, Buttons, Divider, Heading, Paragraph, Style, button
+from bot.boundary import View
+from bot.commands import Need
+from bot.feature import Registry
+from bot.news import News, linked
+from bot.parse.spec import GROUP
+from bot.people import Stage
+from bot.reports import ReportContext
+from bot.text import Plural, Text, Words
+from bot.text.phrases import of_group
+from bot.text.plain import pressable
+from storage.groups import groups, people, seats
+from storage.news import Mailbox
+from storage.session import Session
+
+FRESH: Final = timedelta(days=8)
+"""What is older is no news. Some people read once a week."""
+MOST: Final = 20
+"""Things in one e-mail. More are counted."""
+
+
+def of_person(registry: Registry[Session], tx: Session, box: Mailbox, at: datetime) -> list[News]:
+    """What happened lately in their groups since they joined, the oldest first."""
+    if not box.by_mail or people.is_by_mail(tx, box.person_id) is None:
+        return []
+    found: list[News] = []
+    for mine in groups.groups_of(tx, box.person_id):
+        seat = seats.latest(tx, mine.id, box.person_id)
+        if seat is None or not mine.is_present or mine.stage is Stage.CLOSED:
+            continue
+        context = ReportContext(
+            registry=registry, tx=tx, at=at, group=people.group_of(tx, mine.id), person=box.person_id,
+            since=max(at - FRESH, seat.since), until=at, coordinates=seat.coordinates,
+        )  # fmt: skip
+        found += (
+            each for one in registry.features if one.overview.news for each in one.overview.news(context)
+        )
+    return sorted(found, key=lambda each: each.at)
+
+
+def added_to(
+    tx: Session, view: View, box: Mailbox, things: Sequence[Need | Paragraph], happened: Sequence[News]
+) -> View:
+    """The daily message as an e-mail: what waits, then what happened. `things` are what waits in `view`."""
+    covered = {key for each in happened for key in each.covers}
+    told = [each for each in happened if each.key not in covered]
+    mine = [each.id for each in groups.groups_of(tx, box.person_id)]
+    named = {each.group for each in told}
+    named |= {int(value) for each in pressable(view.blocks) for name, value in each.values if name == GROUP}
+    if any(isinstance(each, Need) and each.group is None for each in things):
+        named.update(mine)  # It does not say of which one it tells.
+    view = replace(view, groups=tuple(sorted(named)))
+    if not told:
+        return view
+    shown = [*_blocks(tx, told, names_group=len(mine) > 1, links=len(told) > 1 or bool(view.blocks))]
+    if view.blocks:
+        first_line = next((each.text for each in view.blocks if isinstance(each, Heading | Paragraph)), None)
+        push, results = view.push or first_line, [each for each in told if each.section]
+        if push and results:
+            push = Text("{first} {more}", first=push, more=_subject(results))
+        return replace(
+            view,
+            blocks=(*view.blocks, Divider(), *shown),
+            push=push,
+            asks_several=view.asks_several or any(each.asks for each in told),
+        )
+    first, page = told[0], ""
+    if len(named) == 1:
+        group = people.group_of(tx, first.group)
+        if all(each.is_public for each in told):
+            page = f"/{group.address}/{first.short}" if len(told) == 1 else f"/{group.address}"
+        home = button(Text("Open {group}", group=group.name), "group show", group.id)
+        shown.append(Buttons((replace(first.button if len(told) == 1 else home, style=Style.PRIMARY),)))
+    return replace(view, blocks=tuple(shown), push=_subject(told), public_page=page)
+
+
+def _blocks(tx: Session, told: Sequence[News], *, names_group: bool, links: bool) -> Iterator[Block]:
+    """Without `links` the one button of the e-mail leads where the title would."""
+    for each in told[:MOST]:
+        title = Text("{title}", title=linked(each.title, each.group, each.short)) if links else each.title
+        yield Heading(of_group(people.group_of(tx, each.group).name if names_group else "", title))
+        yield from each.blocks
+    if more := len(told[MOST:]):
+        yield Paragraph(_more(more))
+
+
+def _subject(told: Sequence[News]) -> Words:
+    first, *others = told
+    return Text("{first} {more}", first=first.subject, more=_more(len(others))) if others else first.subject
+
+
+def _more(number: int) -> Words:
+    return Plural("And {n} more.", "And {n} more.", n=number)

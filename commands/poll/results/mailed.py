@@ -1,0 +1,60 @@
+"""Results for members without a chat: what a channel is told, they read in an e-mail."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import Final
+
+from bot import gate
+from bot.blocks import Block, Paragraph, button
+from bot.news import News
+from bot.reports import ReportContext, Section
+from bot.text import Day, Text, Words, verbatim
+from bot.text.phrases import labelled, lines, sentence
+from commands.poll.results.outcome import outcome_of
+from commands.poll.values import State
+from storage import actions
+from storage.actions import Action
+from storage.polls import over
+from storage.session import Session
+
+FOLLOWING: Final = 3
+"""Actions that are named below a result."""
+
+
+def results(context: ReportContext[Session]) -> Iterator[News]:
+    """Of a public group they are as the public reads them: people forward such e-mails."""
+    tx, group = context.tx, context.group
+    for row in over.news(tx, group.id, context.since):
+        poll = row.poll
+        if poll.state != State.CLOSED or not poll.told_in:
+            continue
+        is_public = gate.is_public(context.registry, group, "poll", poll, context.at)
+        outcome = outcome_of(tx, row, public=is_public)
+        blocks: tuple[Block, ...] = outcome.blocks
+        if outcome.adopted and (following := actions.following(tx, group.id, poll.short, FOLLOWING)):
+            blocks += (Paragraph(labelled(Text("What follows:"), lines(*map(_action, following)))),)
+        show = button(Text("See the result"), "poll show", group.id, poll=poll.key)
+        if row.decision is not None:
+            show = button(Text("See the decision"), "decision show", group.id, decision=row.decision.key)
+        yield News(
+            key=f"result {poll.key}",
+            at=row.decision.decided_at if row.decision else poll.ended_at or poll.closes_at,
+            title=verbatim(poll.question),
+            subject=Text("{word}: {question}", word=outcome.word, question=poll.question),
+            gist=outcome.brief,
+            blocks=blocks,
+            button=show,
+            group=group.id,
+            short=outcome.decision or poll.short,
+            is_public=is_public,
+            brief=outcome.full,
+            section=Section.UNDECIDED if outcome.adopted is None else Section.DECIDED,
+        )
+
+
+def _action(action: Action) -> Words:
+    if action.due_at is None:
+        return Text("{text} {owners}.", text=sentence(action.text), owners=action.owners)
+    day = Day(action.due_at, action.zone)
+    return Text("{text} {owners}, by {day}.", text=sentence(action.text), owners=action.owners, day=day)

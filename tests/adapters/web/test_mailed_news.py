@@ -1,0 +1,200 @@
+"""Results, minutes and the week come by e-mail to people without a chat."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from dataclasses import dataclass, field
+from datetime import UTC, datetime, timedelta
+from email.message import EmailMessage
+from email.utils import parsedate_to_datetime
+
+from adapters.console.callers import MAIN
+from bot.addresses import AccountRef, ChannelRef
+from bot.boundary import Door, PlatformFacts, Reply, Request
+from bot.parse.token import pack
+from bot.record.published import read_fingerprint
+from bot.system import new_key
+from tests.adapters.web.site import Site, Visitor, link_in, text_of
+from tests.adapters.web.test_door import MAIL, asked, founded, joins
+from tests.world import text_of as said
+
+OTHERS = ("Ben", "Chloe", "Diego", "Efua", "Hana")
+GROUP = "Coastal Data WG"
+
+
+def day(number: int, hour: int, minute: int = 0) -> datetime:
+    """In December 2026, whose 7th is a Monday."""
+    return datetime(2026, 12, number, hour, minute, tzinfo=UTC)
+
+
+def sent_at(mail: EmailMessage) -> datetime:
+    return parsedate_to_datetime(str(mail["Date"]))
+
+
+def html_of(mail: EmailMessage) -> str:
+    body = mail.get_body(("html",))
+    assert body is not None
+    return str(body.get_content())
+
+
+@dataclass
+class Six:
+    """A group without a chat. Ana coordinates it. Everybody has one browser, and keeps all e-mails."""
+
+    site: Site
+    mails: dict[str, list[EmailMessage]] = field(default_factory=dict)
+    browsers: dict[str, Visitor] = field(default_factory=dict)
+
+    async def begins(self) -> None:
+        people = "\n".join(f"{name}, {name.lower()}@coast.example" for name in OTHERS)
+        given = {"name": GROUP, "rules": "majority", "zone": "UTC", "people": people, "send": "yes"}
+        await self.ana("group create", **given, ask="Shall we begin?")
+        await self.until(day(1, 12))
+        await self.vote("P-1", "Shall we begin?")
+        await self.ana("poll close", poll="P-1")
+
+    async def ana(self, path: str, /, **given: str) -> str:
+        """Sends a form."""
+        who, known = AccountRef("web", "", "ana"), PlatformFacts("Ana", "ana@coast.example")
+        where = (
+            ChannelRef.private(who) if path == "group create" else ChannelRef("web", "", "coastal-data-wg")
+        )
+        answer = await self.site.world.sends(
+            Request(new_key(), who, where, Door.FORM, path=path, given=given, known=known)
+        )
+        assert isinstance(answer, Reply), answer
+        assert answer.accepted, said(answer)
+        return said(answer)
+
+    async def until(self, moment: datetime) -> None:
+        await self.site.world.passes_until(moment)
+        for mail in self.site.letters.take():
+            self.mails.setdefault(str(mail["To"]).partition("@")[0].title(), []).append(mail)
+
+    async def vote(self, poll: str, question: str, names: tuple[str, ...] = OTHERS) -> None:
+        for name in names:
+            browser = self.browsers.setdefault(name, self.site.visitor())
+            mail = next(each for each in reversed(self.mails[name]) if question in text_of(each))
+            assert "You voted yes" in (await browser.presses("Yes", await browser.reads(link_in(mail)))).said
+        await self.ana("poll vote", poll=poll, choice="yes")
+
+    def about(self, name: str, words: str) -> EmailMessage:
+        """The first e-mail that says so."""
+        return next(each for each in self.mails[name] if words in f"{each['Subject']}\n{text_of(each)}")
+
+
+async def test_six_people_live_two_weeks_without_a_chat(site: Site) -> None:
+    six, monthly, report = (
+        Six(site),
+        "Publish the sensor data each month?",
+        "Adopt the report on tide gauges?",
+    )
+    await six.begins()
+    await six.until(day(7, 8))
+    await six.ana("poll open", question=monthly, closes="2026-12-11 18:00")
+    await six.until(day(7, 12))
+    await six.vote("P-2", monthly, OTHERS[:-1])
+    await six.until(day(11, 12))
+    await six.ana("meeting open", when="2026-12-15 14:00")
+    await six.until(day(14, 8))
+    await six.ana("poll open", question=report, closes="2026-12-18 18:00")
+    await six.until(day(14, 12))
+    await six.vote("P-3", report)
+    await six.until(day(15, 14, 5))
+    await six.ana("meeting note", meeting="M-1", text="The harbours want one contact.")
+    await six.ana("action add", text="Write to the small harbours", due="2026-12-28")
+    ended = await six.ana("meeting take", meeting="M-1", topic="end")
+    assert "The meeting is over. Members get the minutes by e-mail." in ended
+    await six.until(day(17, 15))
+    await six.ana("poll close", poll="P-3")
+    await six.until(day(21, 12))
+
+    happened = {
+        f"Passed: {monthly}": day(11, 18),
+        "Minutes: ": day(15, 14, 5),
+        f"Passed: {report}": day(17, 15),
+    }
+    for name in ("Ana", *OTHERS):
+        mails = [each for each in six.mails[name] if day(7, 0) <= sent_at(each) < day(21, 0)]
+        for words, at in happened.items():
+            (told,) = (each for each in mails if words in each["Subject"])
+            assert timedelta(0) <= sent_at(told) - at < timedelta(days=1), (name, words)
+        assert max(Counter(sent_at(each).date() for each in mails).values()) == 1
+        assert max(Counter(sent_at(each).isocalendar().week for each in mails).values()) <= 3, name
+        for mail in mails:
+            assert mail["From"] == f"{GROUP} <bot@example.org>"
+            assert read_fingerprint(mail["Convenor-Record"])
+            assert name == "Ana" or not re.search("[0-9a-f]{64}", text_of(mail))
+            assert 'href="/' not in html_of(mail)
+    assert "New action: Write to the small harbours." in text_of(six.about("Ben", "Minutes: "))
+
+    week = six.mails["Ben"][-1]
+    assert week["Subject"] == "This week: 1 decided and minutes of Tue 15 Dec"
+    titles = dict(re.findall(r"^(.*)\n(http\S+)$", text_of(week), re.MULTILINE))
+    assert f'<a href="{titles[report]}">{report}</a>' in html_of(week)
+    stranger = site.visitor()
+    assert "Passed" in (await stranger.reads(titles[report])).said, (
+        "the group is private: the link is his own"
+    )
+    assert GROUP in (await stranger.reads(titles[f"Open {GROUP}:"])).said
+
+
+async def test_the_result_of_a_public_group_can_be_forwarded(site: Site) -> None:
+    await founded(site)
+    await joins(site, amina := site.visitor())
+    ana = site.world.person("ana")
+    await amina.presses("Yes", await amina.reads(await asked(site)))
+    await ana.says("/vote P-1 yes")
+    await ana.says("/poll close P-1")
+    assert (await ana.says('/action add "Book the room" due:"21 december" poll:P-1')).ok
+    site.letters.take()
+    await site.world.passes(days=1)  # She had her e-mail of today. Tomorrow is a Saturday.
+    (mail,) = site.letters.take()
+    assert (mail["Subject"], sent_at(mail)) == ("Passed: Shall we meet on Monday?", day(5, 9))
+    text = text_of(mail)
+    assert "What follows: Book the room. ana, by Mon 21 Dec" in text
+    assert "You can forward this e-mail" in text
+    assert "You voted" not in text
+    public, stop = re.findall(r"http\S+", text)
+    assert public == f"{site.url}/harmattan/D-1"
+    assert set(re.findall(r'href="([^"]+)"', html_of(mail))) == {public, stop}
+
+    stranger = site.visitor()
+    assert "Shall we meet on Monday?" in (await stranger.reads(public)).said
+    page = await stranger.reads(stop)
+    action, sent = page.sends("Stop them")
+    assert (await stranger.sends(action, {**sent, "press": pack("me", ())})).status == 403
+    await stranger.presses("Stop them", page)
+    assert (await stranger.reads("/inbox")).status == 403, "it signs nobody in"
+    await ana.says('/poll open "Tea?" closes:"in 3 days"')
+    await site.world.passes(days=5)
+    assert not site.letters.take()
+
+
+async def test_results_of_two_groups_share_an_e_mail_from_convenor(site: Site) -> None:
+    await founded(site)
+    await joins(site, site.visitor())
+    ana, ben = site.world.people("ana", "ben")
+    await ben.says("/group create Sahel", "sahel")
+    await ben.says("/join government", "sahel")
+    await ben.says(f"/member import Amina <{MAIL}>", "sahel")
+    await ben.presses("Send invitations")
+    for who, channel, question in ((ana, MAIN, "Tea?"), (ben, "sahel", "Coffee?")):
+        assert (await who.says(f'/poll open "{question}" closes:"10 december 03:00"', channel)).ok
+    await site.world.passes(minutes=1)
+    amina = site.visitor()
+    await amina.presses("Yes", await amina.reads(link_in(site.letters.take()[0])))
+    await site.world.passes_until(day(10, 2))
+    site.letters.take()
+    await site.world.passes(days=3)
+    (mail,) = site.letters.take()
+    assert sent_at(mail) == day(10, 9), "nobody is woken"
+    assert mail["From"] == "Convenor <bot@example.org>"
+    assert f"Harmattan: Tea?\n{site.url}/harmattan/P-1\n" in text_of(mail)
+    assert f"Sahel: Coffee?\n{site.url}/in/" in text_of(mail)
+    assert "can forward" not in text_of(mail)
+    assert [each.partition(" ")[2] for each in mail.get_all("Convenor-Record", ())] == [
+        "(Harmattan)",
+        "(Sahel)",
+    ]
