@@ -44,6 +44,10 @@ class News:
     covers: frozenset[str] = frozenset()
     """The keys of other news that it sums up."""
 
+    @property
+    def is_summary(self) -> bool:
+        return self.section is None
+
 
 def linked(title: Arg, group_id: int, short: str) -> Arg:
     """A title in an e-mail. It leads to the public page of its thing, or else it is the reader's own link."""

@@ -9,6 +9,7 @@ from bot.addresses import ChannelRef
 from bot.blocks import Button
 from bot.feature import Registry
 from bot.frozen import frozen
+from bot.news import linked
 from bot.people import Group
 from bot.reports import Item, ReportContext, Section, Share
 from bot.text import Arg, Link, Text, Words
@@ -70,9 +71,10 @@ def read_week(
     person: int | None = None,
     read_in: ChannelRef | None = None,
     page: int = 0,
+    by_mail: bool = False,
 ) -> Week:
     """What happened after `since`, and what comes before `until`. Titles lead to their cards in the channel that it is
-    `read_in`, or near it. `page` shows further decisions and polls."""
+    `read_in`, or near it. `by_mail` they lead to pages. `page` shows further decisions and polls."""
     context = ReportContext(
         registry=registry, tx=tx, at=at, group=group, since=since, until=until or at + WEEK,
         coordinates=coordinates, person=person,
@@ -81,9 +83,8 @@ def read_week(
 
     def lines(items: list[Item], page: int = 0) -> Lines:
         shown = items[page * MOST :][:MOST]
-        return Lines(
-            tuple(line_of(tx, item, channels) for item in shown), len(items[page * MOST :]) - len(shown)
-        )
+        written = (_mailed(item, group) if by_mail else line_of(tx, item, channels) for item in shown)
+        return Lines(tuple(written), len(items[page * MOST :]) - len(shown))
 
     decided, undecided, to_vote_on = (
         items_of(registry, context, section) for section in (Section.DECIDED, Section.UNDECIDED, Section.OPEN)
@@ -132,6 +133,13 @@ def line_of(tx: Session, item: Item, channels: list[str]) -> Line:
     question = sentence(item.title)
     title: Arg = Link(question, card) if card else question
     return Line(Text("{title} {text}", title=title, text=item.text), item.buttons)
+
+
+def _mailed(item: Item, group: Group) -> Line:
+    title = linked(sentence(item.title), group.id, item.short)
+    return Line(
+        Text("{title} {text}", title=title, text=item.text) if item.title else item.text, item.buttons
+    )
 
 
 def shares(

@@ -29,7 +29,7 @@ MOST: Final = 20
 
 
 def of_person(registry: Registry[Session], tx: Session, box: Mailbox, at: datetime) -> list[News]:
-    """What happened lately in their groups since they joined, the oldest first."""
+    """What happened lately in their groups since they joined, the oldest first, and the week last."""
     if not box.by_mail or people.is_by_mail(tx, box.person_id) is None:
         return []
     found: list[News] = []
@@ -44,7 +44,7 @@ def of_person(registry: Registry[Session], tx: Session, box: Mailbox, at: dateti
         found += (
             each for one in registry.features if one.overview.news for each in one.overview.news(context)
         )
-    return sorted(found, key=lambda each: each.at)
+    return sorted(found, key=lambda each: (each.is_summary, each.at))
 
 
 def added_to(
@@ -64,7 +64,7 @@ def added_to(
     shown = [*_blocks(tx, told, names_group=len(mine) > 1, links=len(told) > 1 or bool(view.blocks))]
     if view.blocks:
         first_line = next((each.text for each in view.blocks if isinstance(each, Heading | Paragraph)), None)
-        push, results = view.push or first_line, [each for each in told if each.section]
+        push, results = view.push or first_line, [each for each in told if not each.is_summary]
         if push and results:
             push = Text("{first} {more}", first=push, more=_subject(results))
         return replace(
@@ -94,7 +94,7 @@ def _blocks(tx: Session, told: Sequence[News], *, names_group: bool, links: bool
 
 
 def _subject(told: Sequence[News]) -> Words:
-    first, *others = told
+    first, *others = [each for each in told if not each.is_summary] or told
     return Text("{first} {more}", first=first.subject, more=_more(len(others))) if others else first.subject
 
 

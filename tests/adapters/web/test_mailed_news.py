@@ -118,7 +118,9 @@ async def test_six_people_live_two_weeks_without_a_chat(site: Site) -> None:
     for name in ("Ana", *OTHERS):
         mails = [each for each in six.mails[name] if day(7, 0) <= sent_at(each) < day(21, 0)]
         for words, at in happened.items():
-            (told,) = (each for each in mails if words in each["Subject"])
+            told, *again = [each for each in mails if words in each["Subject"]] or [mails[0]]
+            assert words in told["Subject"], (name, words, [each["Subject"] for each in mails])
+            assert not again
             assert timedelta(0) <= sent_at(told) - at < timedelta(days=1), (name, words)
         assert max(Counter(sent_at(each).date() for each in mails).values()) == 1
         assert max(Counter(sent_at(each).isocalendar().week for each in mails).values()) <= 3, name
@@ -167,6 +169,8 @@ async def test_the_result_of_a_public_group_can_be_forwarded(site: Site) -> None
     assert (await stranger.sends(action, {**sent, "press": pack("me", ())})).status == 403
     await stranger.presses("Stop them", page)
     assert (await stranger.reads("/inbox")).status == 403, "it signs nobody in"
+    (confirmed,) = site.letters.take()
+    assert "If that was not you" in text_of(confirmed)
     await ana.says('/poll open "Tea?" closes:"in 3 days"')
     await site.world.passes(days=5)
     assert not site.letters.take()
@@ -178,10 +182,10 @@ async def test_results_of_two_groups_share_an_e_mail_from_convenor(site: Site) -
     ana, ben = site.world.people("ana", "ben")
     await ben.says("/group create Sahel", "sahel")
     await ben.says("/join government", "sahel")
-    await ben.says(f"/member import Amina <{MAIL}>", "sahel")
-    await ben.presses("Send invitations")
     for who, channel, question in ((ana, MAIN, "Tea?"), (ben, "sahel", "Coffee?")):
         assert (await who.says(f'/poll open "{question}" closes:"10 december 03:00"', channel)).ok
+    await ben.says(f"/member import Amina <{MAIL}>", "sahel")
+    await ben.presses("Send invitations")
     await site.world.passes(minutes=1)
     amina = site.visitor()
     await amina.presses("Yes", await amina.reads(link_in(site.letters.take()[0])))

@@ -44,7 +44,7 @@ async def test_a_member_who_votes_on_the_list_is_asked(story_url: str) -> None:
             in (await office.site.visitor().presses("Vote", page, **{"f-choice": "yes"})).said
         )
         assert (await ana.says('/call "The plan" parts:"Purpose\nAccess" closes:"in 5 days"')).ok
-        assert "1 Purpose\r\n2 Access" in text_of(await people.post(4))
+        assert "1 Purpose\n2 Access" in text_of(await people.post(4))
 
 
 @pytest.mark.parametrize("hides", [False, True])
