@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from bot.blocks import Block, Button, Buttons, Heading, Paragraph, Small
+from bot.blocks import Block, Button, Buttons, Heading, Small
 from bot.text import Text, When, verbatim
 from tests.surfaces import book
 from tests.surfaces.book import as_in_book
@@ -15,12 +15,10 @@ from tests.world import START
 QUESTION = "Send the draft report?"
 
 
-def card(
-    *labels: str, small: str = "Majority vote. Names are shown after it closes. Asked by Ana."
-) -> tuple[Block, ...]:
+def card(*labels: str, small: str = "From Ana.") -> tuple[Block, ...]:
     buttons = Buttons(tuple(Button(verbatim(label), "poll vote", (("choice", label),)) for label in labels))
-    line = Text("Closes {closes}. {n} of {m} voted.", closes=When(START), n=7, m=12)
-    return Heading(verbatim(QUESTION)), Paragraph(line), buttons, Small(verbatim(small), "P-1")
+    line = Text("Closes {closes}. {n} of {m} voted. {small}", closes=When(START), n=7, m=12, small=small)
+    return Heading(verbatim(QUESTION)), buttons, Small(line, "P-1")
 
 
 VALUES: dict[str, Any] = {
@@ -47,8 +45,8 @@ def test_another_order_or_word_is_noticed() -> None:
 def test_words_are_counted_as_people_read_them() -> None:
     shown = book.payloads(card("Yes", "No", "Abstain", "Details"))
     assert {platform: book.words(texts, [QUESTION]) for platform, texts in shown.items()} == {
-        "slack": 24,
-        "discord": 24,
+        "slack": 15,
+        "discord": 15,
     }
 
 
