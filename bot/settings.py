@@ -271,7 +271,7 @@ class Settings(BaseSettings):
 _MAIL_NEEDS = {
     "CONVENOR_MAIL_FROM": "nobody can join or vote by e-mail",
     "CONVENOR_SECRET_KEY": "nobody can join or vote by e-mail",
-    "CONVENOR_WEB_URL": "links in e-mails work only on this machine",
+    "CONVENOR_WEB_URL": "no invitation leaves",
 }
 """What does not work without it, if there is a mail server."""
 _BELONG = {

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import shutil
 import sqlite3
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import closing
 from datetime import datetime, timedelta
 from itertools import groupby
+from typing import Any
 
 import sqlalchemy as sa
 
@@ -20,7 +21,7 @@ from storage.copies import last_moment
 from storage.database import Database, as_trouble, head_version
 from storage.db.base import metadata
 from storage.db.trouble import Kind, StorageTrouble
-from storage.groups.tables import GROUP, HOME
+from storage.groups.tables import COORDINATES, GROUP, HOME, SEAT
 from storage.outages import OUTAGE
 from storage.outbox import OUTBOX, PARKED, PENDING, SENDING
 from storage.record import ENTRY
@@ -30,6 +31,7 @@ ROOM = 100 * 2**20
 SLACK = timedelta(minutes=2)
 """Clocks may differ by so much."""
 READ_AT_ONCE = 1000
+_MEETS = GROUP.c.stage != Stage.CLOSED.value
 
 
 def findings(database: Database, now: datetime) -> Iterator[Finding]:
@@ -65,19 +67,26 @@ def findings(database: Database, now: datetime) -> Iterator[Finding]:
 
 def homes(database: Database, platform: str) -> list[ChannelRef]:
     """The channels of groups on a platform. None if the database cannot be read."""
+    there = sa.select(HOME.c.channel).join(GROUP, GROUP.c.id == HOME.c.group_id)
+    there = there.where(HOME.c.channel.like(f"{platform}:%"), _MEETS).order_by(HOME.c.channel)
+    return [ChannelRef.parse(home) for (home,) in _read(database, there)]
+
+
+def coordinators(database: Database) -> list[tuple[str, int]]:
+    """The name of each group that is not closed, and how many coordinate it. None if the database cannot be read."""
+    number = sa.select(sa.func.count()).select_from(SEAT).where(SEAT.c.group_id == GROUP.c.id, COORDINATES)
+    groups = sa.select(GROUP.c.name, number.scalar_subquery()).where(_MEETS).order_by(GROUP.c.name)
+    return [(name, count) for name, count in _read(database, groups)]
+
+
+def _read(database: Database, query: sa.Executable) -> Sequence[Sequence[Any]]:
     if database.path is not None and not database.path.exists():
         return []
     try:
         if database.version() != head_version():
             return []
         with as_trouble(), database.engine.connect() as connection:
-            channels = connection.execute(
-                sa.select(HOME.c.channel)
-                .join(GROUP, GROUP.c.id == HOME.c.group_id)
-                .where(HOME.c.channel.like(f"{platform}:%"), GROUP.c.stage != Stage.CLOSED.value)
-                .order_by(HOME.c.channel)
-            ).scalars()
-            return [ChannelRef.parse(home) for home in channels]
+            return connection.execute(query).all()
     except StorageTrouble:
         return []
 

@@ -20,6 +20,7 @@ from bot.addresses import AccountRef
 from bot.frozen import frozen
 from bot.ports import ADDRESSES, Clock, Unavailable, Vault
 from bot.system import new_key
+from bot.text import Words
 
 _SECRETS: Final = "secrets of commands"
 
@@ -109,6 +110,7 @@ class Links:
 
         self.url, self.mails, self._clock = url, mails, clock
         self.together = Together(clock)
+        self.unreachable: Words | None = None
         self.keeps_secrets, self.everybody_starts = keeps_secrets, everybody_starts
         self._mail_key = hmac.digest(secret.encode(), b"marks of e-mails", "sha256")
         self.vault: Vault | None = None

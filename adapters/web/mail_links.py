@@ -33,7 +33,9 @@ class _Linking(LetterMarkup):
     urls: Mapping[str, str] = field(default_factory=dict)
     seen: list[MessageRef] = field(default_factory=list)
 
-    def link(self, written: str, to: MessageRef) -> str:
+    def link(self, written: str, to: MessageRef | str) -> str:
+        if isinstance(to, str):
+            return LetterMarkup.link(self, written, to)
         self.seen.append(to)
         url = self.urls.get(_path(to))
         return f"{written} {url}" if url else written

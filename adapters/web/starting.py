@@ -13,13 +13,15 @@ from markupsafe import Markup
 
 from adapters.web.forms import form_html, read_request, with_faults
 from adapters.web.frame import Frame
+from adapters.web.guides import RECIPE
 from adapters.web.links import Damaged, Ended, Links, Pass
+from adapters.web.markup import PLATFORM
 from adapters.web.rendering import Html, Renderer, hidden
 from adapters.web.server import redirect
 from adapters.web.sessions import Sessions, TooLong
-from adapters.web.sign_in import Errand, SignIn, locale_of
-from bot.addresses import ChannelRef, mail_address
-from bot.blocks import Block, Buttons, Heading, Table
+from adapters.web.sign_in import Errand, SignIn, locale_of, reader_of
+from bot.addresses import ChannelRef, MessageRef, mail_address
+from bot.blocks import Block, Buttons, Heading, Paragraph, Table
 from bot.boundary import Door, Field, Form, PlatformFacts, Reader, Reply, Request
 from bot.offers import START
 from bot.platforms import HttpRequest, HttpResponse, Services
@@ -27,7 +29,7 @@ from bot.ports import T
 from bot.refusals import Fault
 from bot.rehearsal import rehearse
 from bot.system import new_key
-from bot.text import Plural, Text, Words
+from bot.text import Link, Plural, Text, Words
 
 NAME, MAIL = "own_name", "own_mail"
 _WHO_ARE_YOU: Final = (
@@ -84,6 +86,8 @@ class Starting(Generic[T]):
         """The operator's link. It leads to the same page once there is a group."""
         if await self._engine.store.read(lambda tx: tx.has_groups()):
             return redirect("/start")
+        if self._links.unreachable is not None:
+            return self._refused(arrived)
         return await self._form(Pass("", starts=True), arrived, arrived.query)
 
     async def answer(self, arrived: HttpRequest) -> HttpResponse:
@@ -121,7 +125,7 @@ class Starting(Generic[T]):
         return self._preview(posted.page, given | typed, answer)
 
     async def _may(self, who: Pass, address: str) -> bool:
-        if not self._sign_in.works or self._who is WhoStarts.NOBODY:
+        if not self._sign_in.works or self._who is WhoStarts.NOBODY or self._links.unreachable is not None:
             return False
         if self._who is WhoStarts.EVERYBODY:
             return True
@@ -133,14 +137,26 @@ class Starting(Generic[T]):
         return await self._engine.store.read(look)
 
     def _refused(self, arrived: HttpRequest) -> HttpResponse:
-        why = Text("Groups here are started by people who belong to one.")
+        missing = self._links.unreachable
         if not self._sign_in.works:
-            why = Text("This server cannot send e-mail yet. The person who runs it sets CONVENOR_SMTP_URL.")
-        elif self._who is WhoStarts.NOBODY:
+            missing = Text("This server cannot send e-mail yet.")
+        if missing is not None and self._who is not WhoStarts.NOBODY:
+            return self._not_ready(missing, arrived)
+        why = Text("Groups here are started by people who belong to one.")
+        if self._who is WhoStarts.NOBODY:
             why = Text("Groups here are started in a chat.")
         if self._frame.operator:
             why = Text("{why} Ask {operator}.", why=why, operator=self._frame.operator)
         return self._sign_in.page(arrived, _TITLE, why, status=403)
+
+    def _not_ready(self, missing: Words, arrived: HttpRequest) -> HttpResponse:
+        """Said before anything is typed."""
+        reader = reader_of(arrived.headers)
+        recipe = Link(Text("Set up a server"), MessageRef(ChannelRef(PLATFORM, "", RECIPE[1:]), ""))
+        who = self._frame.operator or Text("the person who runs it")
+        cure = Text("Show this page to {who}. The steps are in this guide: {guide}", who=who, guide=recipe)
+        blocks = Heading(Text("This server is not ready yet")), Paragraph(missing), Paragraph(cure)
+        return self._drawn(Renderer(reader=reader).page(blocks), reader, 403)
 
     def _request(self, who: Pass, arrived: HttpRequest, given: Mapping[str, str]) -> Request:
         known = PlatformFacts(name=who.name, mail=who.mail, locale=locale_of(arrived.headers), may_start=True)

@@ -71,6 +71,10 @@ def _whole() -> ArgumentParser:
     made["console"].add_argument("--as", dest="name", metavar="NAME", help="who you are in the terminal")
     for name in ("run", "console"):
         made[name].add_argument("--verbose", action="store_true", help="log what happens, not only trouble")
+    made["check"].add_argument("--mail", metavar="ADDRESS", help="send a test e-mail there")
+    made["check"].add_argument(
+        "--handover", action="store_true", help="print the page for the next operator, as HTML"
+    )
     made["play"].description = (
         "Plays a conversation against a fresh (or the given) database, on a virtual clock.\n\n"
         "  ana: /group create Tea      ana says it in #main\n"

@@ -87,7 +87,7 @@ def _occupied(standing: Stakeholder) -> Words:
 
 _RESERVED = frozenset(
     ("in", "inbox", "do", "ask", "said", "start", "healthz", "readyz", "metrics", "slack", "discord", "play", "static",
-     "robots", "icon", "convenor")
+     "help", "robots", "icon", "convenor")
 )  # fmt: skip
 _ADDRESS = r"[a-z0-9](?:[a-z0-9-]{0,38}[a-z0-9])"
 

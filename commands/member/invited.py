@@ -51,6 +51,7 @@ def invite_again(call: Call[Session], command: Invite) -> Reply:
     seat = seat_of(call, command.who)
     if not seat.invitation:
         raise Refusal(Text("{name} was not invited by e-mail, or has come.", name=seat.name))
+    invitations.must_reach_people(call)
     if command.address:
         return _change_address(call, seat, command.address)
     if seat.invitation != Invitation.SENT:

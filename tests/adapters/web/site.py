@@ -223,7 +223,7 @@ async def opened(url: str, all_letters: bool = True, /, **settings: str) -> Asyn
     services = Services(engine=world.app.engine, vault=vault, clock=world.stage.clock, serve=server.serve)
     running = asyncio.create_task(made[-1].run(services))
     await asyncio.sleep(0)
-    site = Site(given["CONVENOR_WEB_URL"], world, letters, made[-1])
+    site = Site(f"http://127.0.0.1:{port}", world, letters, made[-1])
     try:
         yield site
     finally:

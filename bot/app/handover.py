@@ -1,0 +1,81 @@
+"""`convenor check --handover`: the page for the next operator, with all that this installation knows filled in."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping, Sequence
+from datetime import datetime
+from html import escape
+from urllib.parse import unquote, urlsplit
+
+from pydantic import SecretStr
+
+from adapters.web import guides
+from adapters.web.frame import Frame
+from bot import __version__
+from bot.platforms import HttpResponse
+from bot.ports import Finding
+from bot.settings import Settings
+from storage import health
+from storage.database import Database
+
+_EMPTY_ROW = re.compile(r"<td>([^<]+)</td>\n<td></td>")
+
+
+def page(settings: Settings, database: Database, findings: Sequence[Finding], now: datetime) -> str:
+    """One HTML file that needs no other. It has no password and no key."""
+    facts = _facts(settings, database, findings, now)
+
+    def filled(row: re.Match[str]) -> str:
+        return f"<td>{row[1]}</td>\n<td>{'<br>'.join(map(escape, facts.get(row[1], '').splitlines()))}</td>"
+
+    frame, text = (
+        Frame(settings.operator or ""),
+        (guides.FOLDER / "guides" / "handover.md").read_text("utf-8"),
+    )
+    html = guides.Guides(frame).page(text, f"{guides.ROOT}/guides/handover").decode()
+    html = re.sub(
+        r'<link rel="stylesheet" href="/help/[^>]*>',
+        lambda _: f"<style>{guides.SHEET.decode()}</style>",
+        html,
+    )
+    whole = HttpResponse(200, _EMPTY_ROW.sub(filled, html).encode())
+    return frame.alone(whole, settings.web_url or "", "handover.html").body.decode()
+
+
+def _facts(
+    settings: Settings, database: Database, findings: Sequence[Finding], now: datetime
+) -> Mapping[str, str]:
+    """By the first cell of their row in the guide."""
+    wrong = [f"{each.about}: {each.found}. {each.mend}" for each in findings if each.mend]
+    coordinators = health.coordinators(database)
+    alone = [name for name, number in coordinators if number < 2]
+    return {
+        "Filled in on": f"{now:%Y-%m-%d %H:%M} UTC, by Convenor {__version__}",
+        "Who runs it": settings.operator or "Nobody is named. Set CONVENOR_OPERATOR.",
+        "Address": settings.web_url or "None.",
+        "Sender of e-mails": settings.mail_from or "None.",
+        "Mail server": _account(settings.smtp_url),
+        "Mailbox for answers": _account(settings.imap_url),
+        "Chats": ", ".join(name for name in settings.platforms if name != "e-mail") or "None.",
+        "Database": str(database.path.resolve()) if database.path else _account(settings.database_url),
+        "Secret key": "It is set, as CONVENOR_SECRET_KEY." if settings.secret_key else "None.",
+        "Alerts go to": urlsplit(settings.alert_url.get_secret_value()).hostname or ""
+        if settings.alert_url
+        else "Nobody.",
+        "Groups": f"{len(coordinators):,}",
+        "Groups that need a second coordinator": "\n".join(alone) or "None.",
+        "What is wrong now": "\n".join(wrong) or "Nothing.",
+    }
+
+
+def _account(url: SecretStr | None) -> str:
+    """Host and user, without the password."""
+    if url is None:
+        return "None."
+    parts = urlsplit(url.get_secret_value())
+    return (
+        f"{parts.hostname}, as {unquote(parts.username)}"
+        if parts.username and parts.password
+        else str(parts.hostname)
+    )
