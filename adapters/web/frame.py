@@ -102,6 +102,7 @@ def _around(place: Place, language: str, operator: str) -> tuple[str, str, str]:
     run = f"{_html(Text('Run by {operator}.', operator=operator), language)} " if operator else ""
     kept, public = Text("Kept by Convenor."), Text("What is public here, and what is not")
     foot = f"{link('/convenor', kept, language)} {run}{link('/convenor', public, language)}"
+    foot += f" · {link('/help/', Text('Guides'), language)}"
     return skip, top, f'<footer class="foot">\n<p>{foot}</p>\n</footer>'
 
 

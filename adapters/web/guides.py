@@ -10,7 +10,7 @@ from itertools import pairwise
 from pathlib import Path
 from typing import Final
 
-from adapters.web.frame import HTML, Frame, Place
+from adapters.web.frame import HTML, Frame, Place, link
 from adapters.web.rendering import Html
 from adapters.web.server import redirect
 from bot.boundary import Reader
@@ -55,6 +55,17 @@ def _address(name: str) -> str:
     return f"{ROOT}/{name.removesuffix('.md').removesuffix('README')}"
 
 
+def ways_in(language: str) -> Html:
+    """For the first page: what people ask before they begin."""
+    asked = (
+        ("", Text("Guides")),
+        ("guides/first-vote", Text("Your first vote by e-mail")),
+        ("guides/costs", Text("What it costs")),
+        ("guides/handover", Text("If the person who runs it leaves")),
+    )
+    return Html("<br>".join(link(f"{ROOT}/{to}", words, language) for to, words in asked))
+
+
 class Guides:
     def __init__(self, frame: Frame) -> None:
         self._frame = frame
@@ -85,18 +96,18 @@ class Guides:
                 titles.append(inside.content)
                 token.attrSet("id", re.sub(r"[^\w\- ]", "", inside.content.lower()).replace(" ", "-"))
         html = markdown.renderer.render(tokens, markdown.options, {})
-        html = re.sub(r'<a href="([^"]*)">(.*?)</a>', lambda link: _link(link, path), html, flags=re.DOTALL)
+        html = re.sub(r'<a href="([^"]*)">(.*?)</a>', lambda found: _link(found, path), html, flags=re.DOTALL)
         return self._frame.page(
             Html(f'<div class="guide">{html}</div>'), Reader(), _PLACE, titles[0], head=_HEAD
         )
 
 
-def _link(link: re.Match[str], path: str) -> str:
+def _link(found: re.Match[str], path: str) -> str:
     """What is no guide, such as a file of the program, keeps its words alone."""
-    to, words = link.groups()
+    to, words = found.groups()
     name, mark, place = to.partition("#")
     if not name or "://" in name:
-        return link[0]
+        return found[0]
     address = posixpath.normpath(posixpath.join(posixpath.dirname(path), name))
     address = _address(address.removeprefix(f"{ROOT}/")) if address.startswith(f"{ROOT}/") else ""
     return f'<a href="{address}{mark}{place}">{words}</a>' if address in _files() else words

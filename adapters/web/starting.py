@@ -152,7 +152,7 @@ class Starting(Generic[T]):
     def _not_ready(self, missing: Words, arrived: HttpRequest) -> HttpResponse:
         """Said before anything is typed."""
         reader = reader_of(arrived.headers)
-        recipe = Link(Text("Set up a server"), MessageRef(ChannelRef(PLATFORM, "", RECIPE[1:]), ""))
+        recipe = Link(Text("Set up a server"), MessageRef(ChannelRef(PLATFORM, "", ""), RECIPE[1:]))
         who = self._frame.operator or Text("the person who runs it")
         cure = Text("Show this page to {who}. The steps are in this guide: {guide}", who=who, guide=recipe)
         blocks = Heading(Text("This server is not ready yet")), Paragraph(missing), Paragraph(cure)
