@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import posixpath
 import re
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from functools import cache
 from itertools import pairwise
 from pathlib import Path
@@ -14,7 +14,7 @@ from adapters.web.frame import HTML, Frame, Place, link
 from adapters.web.rendering import Html
 from adapters.web.server import redirect
 from bot.boundary import Reader
-from bot.platforms import HttpRequest, HttpResponse
+from bot.platforms import HttpRequest, HttpResponse, Serve
 from bot.text import Text
 
 ROOT: Final = "/help"
@@ -71,7 +71,11 @@ class Guides:
         self._frame = frame
         self._pages: dict[str, bytes] = {}
 
-    async def answer(self, arrived: HttpRequest) -> HttpResponse:
+    def serve(self, serve: Callable[[str, str, Serve], None]) -> None:
+        for path in (ROOT, f"{ROOT}/*"):
+            serve("GET", path, self._answer)
+
+    async def _answer(self, arrived: HttpRequest) -> HttpResponse:
         """All below `ROOT`. What is no guide leads to the list of them."""
         path, file = arrived.path, _files().get(arrived.path)
         if path == f"{ROOT}/guides.css":

@@ -46,11 +46,14 @@ async def test_the_pages_say_what_is_missing_before_anything_is_typed(story_url:
             page = await visitor.reads(address)
             assert "This server has no public address yet" in page.said
             assert "<input" not in page.text
-        assert "Write four settings" in (await visitor.presses("Set up a server", page)).said
+        assert (
+            "Write four settings"
+            in (await visitor.presses("Set up a server", await visitor.reads("/start"))).said
+        )
         ana = await begun(site)
         (field, *_) = (await ana.opens("/member import")).fields
         assert field.hint is not None
-        assert "E-mail addresses do not work yet" in field.hint.source
+        assert "E-mail addresses do not work yet" in repr(field.hint)
         assert "no public address" in (await ana.says("/member import Kaja <kaja@example.org>")).text
         assert (await ana.says("/member import @ben, government")).ok
         told = {each.about: each for each in await site.platform.check(())}
