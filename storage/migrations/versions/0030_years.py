@@ -16,6 +16,7 @@ def upgrade() -> None:
     one_card_for_a_meeting()
     consequences_of_polls()
     calm_channel()
+    follow_up_and_reports()
 
 
 def one_card_for_a_meeting() -> None:
@@ -60,3 +61,14 @@ def calm_channel() -> None:
         table.drop_constraint("pk_called", type_="primary")
         table.drop_column("day")
         table.create_primary_key("pk_called", ["group_id", "person_id"])
+
+
+def follow_up_and_reports() -> None:
+    """How far a decision is stands in the record alone."""
+    op.drop_column("decision", "work")
+    op.drop_column("decision", "work_seq")
+    op.add_column("decision", sa.Column("follow_up_at", UtcDateTime(), nullable=True))
+    op.create_index("ix_decision_follow_up", "decision", ["group_id", "follow_up_at"])
+    op.create_index("ix_action_poll", "action", ["group_id", "poll"])
+    for column in ("sent_to", "questions"):
+        op.add_column("digest", sa.Column(column, sa.String(), server_default="", nullable=False))
