@@ -6,7 +6,6 @@ import asyncio
 from collections.abc import AsyncIterator
 from datetime import UTC, datetime
 from pathlib import Path
-from urllib.parse import parse_qs
 
 import pytest
 from aiohttp import ClientSession
@@ -17,7 +16,6 @@ from adapters.console.play import perform
 from adapters.console.stage import Stage
 from adapters.web.playground import STORIES, TOLD, read_story
 from bot.app.wiring import fresh, play_in_browser
-from bot.settings import read_settings
 from bot.system import VirtualClock
 from tests.adapters.program import free_port, piped
 from tests.browser import Browser, faults, overflow
@@ -45,15 +43,15 @@ def test_it_says_at_once_that_it_prepares(tmp_path: Path) -> None:
 
 @pytest.mark.parametrize("language", STORIES)
 async def test_everything_in_the_story_is_accepted(language: str, tmp_path: Path) -> None:
-    lines, tour = read_story(STORIES[language].read_text("utf-8"))
+    story = read_story(STORIES[language].read_text("utf-8"))
     stage = Stage(fresh(tmp_path), VirtualClock(MONDAY), callers=Callers(language))
     await stage.open()
-    for line in lines:
+    for line in story.lines:
         step = await perform(stage, line)
         assert step.ok, step
     await stage.close()
     assert stage.clock.now() == MONDAY + TOLD
-    assert len(tour) == 4
+    assert len(story.tour) == 5
 
 
 async def tab_to(page: Page, name: str, keys: str = "Tab", most: int = 40) -> None:
@@ -71,7 +69,7 @@ async def to_the_line(page: Page) -> None:
     await page.keyboard.press("Enter")
 
 
-async def test_the_tour_by_keyboard_alone(playground: str, browser: Browser, tmp_path: Path) -> None:
+async def test_the_tour_by_keyboard_alone(playground: str, browser: Browser) -> None:
     async with browser.page() as page:
         await page.goto(playground)
         ticked, answer = page.locator(".tour .ok"), page.locator("#answer")
@@ -79,7 +77,7 @@ async def test_the_tour_by_keyboard_alone(playground: str, browser: Browser, tmp
         first = page.locator("article:visible").first
         await expect(first).to_contain_text("No votes yet from")
         await expect(first).to_be_in_viewport(ratio=1)
-        await tab_to(page, "Yes", most=10)
+        await tab_to(page, "Yes", most=12)
         await page.keyboard.press("Enter")
         await expect(answer).to_contain_text("You voted yes")
         await expect(answer).to_contain_text("Only you see this")
@@ -114,17 +112,62 @@ async def test_the_tour_by_keyboard_alone(playground: str, browser: Browser, tmp
         await page.keyboard.press("Enter")
         await expect(page.get_by_role("heading", name="Shall we meet in May?")).to_be_visible()
         await expect(ticked).to_have_count(4)
-        await page.get_by_role("link", name="Convenor in your Slack").click()
-        await expect(page.locator("body")).to_contain_text("xoxb-")
-        await page.go_back()
-        await expect(page.locator("#tour")).to_contain_text("That was all.")
-        await page.get_by_role("link", name="Make it mine").click()
-        assert not await faults(page)
-        (tmp_path / ".env").write_text(await page.locator("code").inner_text())
-        assert read_settings(tmp_path).mails, "these lines are enough"
-        link = await page.get_by_role("link", name="Start a group").get_attribute("href")
-        assert link is not None
-        assert parse_qs(link.partition("?")[2])["stakeholders"][0].startswith("government | private sector")
+
+
+async def test_the_tour_on_a_phone_ends_with_the_recipe(playground: str, browser: Browser) -> None:
+    async with browser.page(width=375) as page:
+        await page.set_viewport_size({"width": 375, "height": 667})
+        await page.goto(playground)
+        step, answer = page.locator(".tour li:visible"), page.locator("#answer")
+        yes, no = (page.get_by_role("button", name=name, exact=True) for name in ("Yes", "No"))
+        await expect(yes).to_be_in_viewport(ratio=1)
+        await expect(step).to_have_text("Vote on P-2, the first question.")
+        await no.click()
+        await expect(no).to_have_attribute("aria-pressed", "true")
+        await yes.click()
+        await expect(page.locator("[aria-pressed]")).to_have_text("Yes")
+        await expect(answer).to_be_in_viewport(ratio=1)
+        await expect(yes).to_be_in_viewport()
+
+        await expect(step).to_have_text("Become Rosine. Object to P-3.")
+        await page.get_by_role("radio", name="Rosine").check()
+        await expect(step).to_have_text("Object to P-3.")
+        await expect(page.locator("[aria-pressed]")).to_have_count(0)
+        await page.get_by_role("button", name="Agree").last.click()
+        await expect(answer).to_contain_text("You voted agree")
+        await page.get_by_role("button", name="Object").last.click()  # A window takes the place of an answer.
+        await expect(answer.get_by_role("heading")).to_be_in_viewport(ratio=1)
+        await page.get_by_label("What would go wrong?").fill("One place is too few.")
+        await page.get_by_role("button", name="Post objection").click()
+
+        await expect(step).to_contain_text("Become Noor.")
+        await page.get_by_role("radio", name="Noor").check()
+        await page.locator("#public").get_by_role("button", name="Comment").first.click()
+        await answer.locator("textarea").first.fill("Begin with those that have a clinic.")
+        await answer.locator("button.go").click()
+        await expect(page.locator("#public")).to_contain_text("Begin with those that have a clinic.")
+
+        await page.get_by_role("button", name="+1 day").click()
+        await expect(step).to_contain_text("Become Amina.")
+        await page.get_by_role("radio", name="Amina").check()
+        await page.locator("#line").fill('/poll "Shall we meet in May?" friday')
+        await page.keyboard.press("Enter")
+        await expect(page.get_by_role("link", name="Set up a server")).to_be_in_viewport()
+        await page.get_by_role("link", name="Set up a server").click()
+        await expect(page.get_by_role("heading", name="Send a test e-mail")).to_be_visible()
+
+
+async def test_the_tour_does_not_ask_for_a_vote_that_is_over(playground: str) -> None:
+    async with ClientSession() as outside:
+        for sent in (
+            {"who": "Amina", "line": "/vote P-2 yes"},
+            {"who": "Kwabena", "line": "/poll close P-2"},
+        ):
+            await outside.post(f"{playground}/do", data=sent)
+        assert '<li class="ok">Move on by a day' in await (await outside.get(playground)).text()
+        await outside.post(f"{playground}/play", data={"again": "yes"})
+        page = await (await outside.post(f"{playground}/play", data={"pass": "1d"})).text()
+        assert '<li class="ok">Vote on P-2' in page
 
 
 async def test_without_scripts_each_step_is_a_page(playground: str, browser: Browser) -> None:
@@ -138,7 +181,7 @@ async def test_without_scripts_each_step_is_a_page(playground: str, browser: Bro
         await expect(page.get_by_role("radio", name="Rosine")).to_be_checked()
         await page.get_by_role("button", name="Start again").click()
         await expect(page.locator(".clock time")).to_contain_text("10:00")
-        await expect(page.locator("article").last).to_contain_text("2 of 4 voted")
+        await expect(page.locator("article", has_text="P-3").last).to_contain_text("2 of 4 voted")
 
 
 async def test_everybody_can_use_it(playground: str, browser: Browser) -> None:
@@ -188,4 +231,4 @@ async def test_two_windows_show_the_same(playground: str, browser: Browser) -> N
         await one.goto(playground)
         await other.goto(f"{playground}/?who=Rosine")
         await one.get_by_role("button", name="Agree").last.click()
-        await expect(other.locator("article").last).to_contain_text("3 of 4 voted")
+        await expect(other.locator("article", has_text="P-3").last).to_contain_text("3 of 4 voted")
