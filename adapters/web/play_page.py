@@ -15,7 +15,7 @@ from adapters.web import frame, guides
 from adapters.web.forms import form_html
 from adapters.web.rendering import Html, Renderer, hidden
 from bot.blocks import Button
-from bot.boundary import Answer, Form, Reader
+from bot.boundary import Answer, Form, Reader, Reply
 from bot.frozen import frozen
 from bot.parse.spec import Spec
 from bot.people import Role, Seat
@@ -216,9 +216,8 @@ def answer(answer: Answer, who: str, opens: Callable[[Button], bool]) -> Markup:
     return _MESSAGE.format(id="answer", kind="private", note=Html(renderer.say(_ONLY_YOU)), body=body)
 
 
-def public(page: Answer, who: str, opens: Callable[[Button], bool]) -> Markup:
+def public(page: Reply, who: str, opens: Callable[[Button], bool]) -> Markup:
     """A page of the group, as somebody from outside reads it."""
-    assert not isinstance(page, Form), "it only reads"
     renderer = Renderer(reader=page.reader, hidden=hidden(who=who), opens=opens)
     note = Text("On a real server, you would confirm your comment by a link in an e-mail.")
     return _PUBLIC.format(note=Html(renderer.say(note)), body=renderer.cards(page.blocks))

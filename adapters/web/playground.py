@@ -31,7 +31,7 @@ from adapters.web.pages import Pages
 from adapters.web.sessions import from_here
 from adapters.web.sign_in import reader_of
 from bot.addresses import AccountRef, ChannelRef, MessageRef
-from bot.blocks import Small, Tone, tone_of
+from bot.blocks import Block, Buttons, Small, Tone, tone_of
 from bot.boundary import Answer, Door, Form, PlatformFacts, Reader, Reply, Request
 from bot.frozen import frozen
 from bot.offers import EDIT, VOTE
@@ -302,14 +302,22 @@ class Playground:
             if step.path == path and (step.name == outsider) == (who == outsider)
         }
 
-    def _steps(self, who: str) -> list[tuple[Words, bool]]:
-        """What each says to this person, and whether it is behind them."""
-        views = (message.view for message in self._stage.recorder.messages.values() if message.view.card)
-        over = {
-            block.id
+    def _cards(self) -> dict[str, Sequence[Block]]:
+        """Those in the channel, by their short ids."""
+        views = (each.view for each in self._stage.recorder.messages.values() if not each.channel.is_private)
+        return {
+            block.id: view.blocks
             for view in views
             for block in view.blocks
-            if isinstance(block, Small) and tone_of(view.blocks) in (Tone.DONE, Tone.NOT, Tone.OVER)
+            if view.card and isinstance(block, Small)
+        }
+
+    def _steps(self, who: str) -> list[tuple[Words, bool]]:
+        """What each says to this person, and whether it is behind them."""
+        over = {
+            short
+            for short, card in self._cards().items()
+            if tone_of(card) in (Tone.DONE, Tone.NOT, Tone.OVER)
         }
         steps: list[tuple[Words, bool]] = []
         for step in self._story.tour:
@@ -349,7 +357,12 @@ class Playground:
             asked = replace(
                 self._from_outside(Door.PAGE), path="poll show", given={"poll": self._story.shown}
             )
-            return [], [play_page.public(await self._app.engine.handle(asked), who, opens), *answers]
+            page, paths = await self._app.engine.handle(asked), {step.path for step in self._story.tour}
+            assert isinstance(page, Reply), "it only reads"
+            # Its form is for servers that send e-mail. Here the button of its card stands in.
+            ways = tuple(each for each in pressable(self._cards()[self._story.shown]) if each.path in paths)
+            page = replace(page, blocks=(*page.blocks, Buttons(ways)))
+            return [], [play_page.public(page, who, opens), *answers]
         earlier: list[Markup] = []
         seen: list[Markup] = []
         for message in self._stage.recorder.messages.values():

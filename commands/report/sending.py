@@ -352,7 +352,7 @@ def _message(context: MessageContext[Session], *, is_own: bool) -> View:
         (*blocks, Small(lines(*small))),
         box.reader if box else (there or group).reader,
         push=Text("Report: {title}", title=title),
-        from_group=group.name,
+        groups=(group.id,),
     )
 
 
