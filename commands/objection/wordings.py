@@ -10,7 +10,7 @@ from bot.boundary import Reply
 from bot.feature import Call, Ending, passes
 from bot.offers import undo
 from bot.refusals import Refusal, in_the_past, malformed
-from bot.text import At, Text, Words, verbatim
+from bot.text import At, Code, Text, Words, verbatim
 from bot.text.phrases import lines
 from bot.text.writer import PlainMarkup, write
 from commands.objection import guards, nameless, views
@@ -154,11 +154,18 @@ def choose(call: Call[Session], command: Choose) -> Reply:
     may_choose(call, part)
     if command.closes is not None and command.closes <= call.at:
         raise in_the_past("closes", command.closes)
-    proposed = _proposed(call.tx, part)
-    if len(proposed) >= asking.MOST_RANKED:
-        raise Refusal(Text("A ranking has room for {most}.", most=asking.MOST_RANKED))
+    proposed, named = _proposed(call.tx, part), {each.id for each in command.only}
+    if named - {each.id for each in proposed}:
+        raise malformed("only", Text("Name only objections that have a wording for this part."))
+    proposed = [each for each in proposed if each.id in named or not named]
     texts = [*(each.resolve for each in proposed), part.text or part.question]
     names = [*ascii_uppercase[: len(proposed)], _in_group(call, Text("As it is"))]
+    every = "\n\n".join(f"{name}: {text}" for name, text in zip(names, texts, strict=False))
+    if len(texts) > asking.MOST_RANKED or len(every) > asking.LONGEST_TEXT:
+        line = Code(f'/objection choose {part.short} only:"{", ".join(each.short for each in proposed[:2])}"')
+        raise Refusal(
+            Text("These wordings are too long for one ranking. Name some of them: {line}", line=line)
+        )
     labels = [f"{name}: {_brief(text)}" for name, text in zip(names, texts, strict=True)]
     whole = polls.whole_of(call.tx, part)
     question = Text("Which wording for part {part} of {poll}?", part=part.part, poll=whole.short)
@@ -166,7 +173,7 @@ def choose(call: Call[Session], command: Choose) -> Reply:
     subject = " ".join((part.key, _version(part), *(f"{each.number}:{each.text_seq}" for each in proposed)))
     ranking = asking.open_binding_poll(
         call, _in_group(call, question), purpose=PURPOSE, subject=subject, ranking=labels,
-        text="\n\n".join(f"{name}: {text}" for name, text in zip(names, texts, strict=True)),
+        text=every,
         lasts=command.closes - call.at if command.closes else _WEEK,
     )  # fmt: skip
     until = _keep_open(call, part, ranking)

@@ -100,6 +100,15 @@ async def test_a_ranking_never_shows_a_text_from_before_the_group_was_public(wor
     assert "This text is not public" in (await ana.says("/objection choose P-1.2")).text
 
 
+async def test_long_wordings_cannot_hold_up_a_ranking(world: World) -> None:
+    ana, ben, _, dan = await proposed(world)
+    for actor in (ben, dan):
+        assert (await actor.says(f'/object P-1.2 "No" resolve:"{actor.name * 660}"')).ok
+    assert 'only:"O-1, O-2"' in (await ana.says("/objection choose P-1.2")).text
+    assert (await ana.says('/objection choose P-1.2 only:"O-1, O-2"')).ok
+    assert "dan" * 660 in "".join((await ben.says("/poll P-2")).text.split()), "voters can read all of it"
+
+
 DEBIAN = (
     "Focus on systemd",
     "Systemd but we support exploring alternatives",

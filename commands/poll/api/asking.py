@@ -29,6 +29,7 @@ from commands.poll.details import details_of
 from commands.poll.results.outcome import outcome_of
 from commands.poll.rules import tightening
 from commands.poll.rules.methods import Method, Secrecy
+from commands.poll.rules.part_lists import LONGEST_TEXT
 from commands.poll.rules.scores import LEVELS, marks_of
 from commands.poll.rules.slots import is_day, moment, stamp_of
 from commands.poll.rules.terms import Counting, Rules, read_rules
@@ -44,6 +45,7 @@ from storage.polls.polls import Poll
 from storage.session import Session
 
 __all__ = [
+    "LONGEST_TEXT",
     "MOST_RANKED",
     "ConsequenceDue",
     "Needed",
