@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from bot.boundary import Reply
+from bot.daily import MAILED
 from bot.feature import Call
 from bot.refusals import malformed
 from bot.text import Text
@@ -15,8 +16,9 @@ from storage.session import Session
 
 
 def privacy(call: Call[Session], command: Privacy) -> Reply:
-    known = call.person.id is not None
-    return views.kept(erased=was_erased(call)) if known else views.nothing(erased=was_erased(call))
+    if call.person.id is None:
+        return views.nothing(erased=was_erased(call))
+    return views.kept(erased=was_erased(call), is_on_web=call.account.platform == MAILED)
 
 
 def was_erased(call: Call[Session]) -> bool:

@@ -26,13 +26,14 @@ def nothing(*, erased: bool) -> Reply:
     )
 
 
-def kept(*, erased: bool) -> Reply:
-    """`erased`: they have come back since."""
+def kept(*, erased: bool, is_on_web: bool) -> Reply:
+    """`erased`: they have come back since. On the web no menu leads to tokens."""
     text = Text("Convenor keeps your name, accounts and settings, and what you wrote and voted.")
     buttons = Buttons(
         (Button(Text("Copy of my data"), EXPORT), Button(Text("Erase my data"), ERASE, style=Style.DANGER))
     )
-    return Reply((Heading(Text("My data")), Paragraph(text), *_mark(erased), buttons))
+    tokens = (Buttons((Button(Text("Tokens for other tools"), "token"),)),) if is_on_web else ()
+    return Reply((Heading(Text("My data")), Paragraph(text), *_mark(erased), buttons, *tokens))
 
 
 def _mark(erased: bool) -> tuple[Block, ...]:
