@@ -20,6 +20,7 @@ from bot.addresses import AccountRef
 from bot.frozen import frozen
 from bot.ports import ADDRESSES, Clock, Unavailable, Vault
 from bot.system import new_key
+from bot.text import Words
 from bot.webhooks import Networks
 
 _SECRETS: Final = "secrets of commands"
@@ -111,6 +112,7 @@ class Links:
         self.url, self.mails, self._clock = url, mails, clock
         self.webhook_networks = webhook_networks
         self.together = Together(clock)
+        self.unreachable: Words | None = None
         self.keeps_secrets, self.everybody_starts = keeps_secrets, everybody_starts
         self._mail_key = hmac.digest(secret.encode(), b"marks of e-mails", "sha256")
         self.vault: Vault | None = None

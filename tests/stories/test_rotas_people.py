@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from datetime import timedelta
 from itertools import pairwise
 
@@ -201,3 +202,24 @@ async def test_a_role_moves_with_each_turn(world: World) -> None:
     assert all(one != other for one, other in pairwise(bearers))
     assert (await ana.says("/rota end R-1")).ok
     assert not any("&" in message.channel.channel for message in world.stage.recorder.messages.values())
+
+
+async def test_named_people_take_turns_and_the_welcome_names_the_guide(world: World) -> None:
+    """Ana has chosen no stakeholder group, and Ben and Eve have the same. Each has as many turns."""
+    ana, ben, cleo, eve, fay = world.people("ana", "ben", "cleo", "eve", "fay")
+    await ana.says("/group create Tea")
+    for actor in (ben, cleo, eve):
+        await actor.says("/join government")
+    for pool, why in (("@ben, government", "not both"), ("@ben, @zoe", "is not a member")):
+        assert why in (await ana.says(f'/rota create guide "every monday" pool:"{pool}"')).text
+    assert (await ana.says('/rota create Guide "every monday" pool:"@ben @eve, me"')).ok
+    order = (await ana.says("/rota show R-1")).text
+    assert "Next is the person with the fewest turns." in order
+    first = re.findall(r"\b(ana|ben|cleo|eve)\b", order)
+    assert sorted(first[:3]) == ["ana", "ben", "eve"]
+    assert "cleo" not in first
+    assert "guide" not in (await world.person("gus").says("/join government")).text, "no turn has begun"
+    await world.passes(days=7)
+    assert f"Your guide: {first[0]}." in (await fay.says("/join government")).text
+    await ana.says("/member add @hal government")
+    assert f"Your guide: {first[0]}." in (await world.person("hal").says("/me")).text

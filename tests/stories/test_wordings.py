@@ -1,0 +1,137 @@
+"""Another wording for a part: a facilitator uses it, or members choose."""
+
+from __future__ import annotations
+
+from bot.boundary import Form
+from bot.refusals import Why
+from storage.polls import polls
+from tests.stories.assembly import GOVERNMENT, facts, four, seated
+from tests.world import Actor, World
+
+PARTS = "1. Purpose\n\n2. Fees\nFees are 5 dollars."
+
+
+async def text_of_part(world: World, part: str) -> tuple[str, str]:
+    poll = await world.reads(lambda tx: polls.by_number(tx, 1, 1, None, part))
+    assert poll is not None
+    return poll.question, poll.text
+
+
+async def proposed(world: World, asks: str = "/call") -> list[Actor]:
+    """Cleo and Dan each want other words in part 2. Ben has agreed to all."""
+    ana, ben, cleo, dan = actors = await four(world)
+    for actor, line in (
+        (ana, f'{asks} "Adopt the report" parts:"{PARTS}"'),
+        (ben, f"/vote P-1 {'agree' if asks == '/call' else 'yes'}"),
+        (cleo, '/object P-1.2 "Too high" resolve:"Transfers are free."'),
+        (dan, '/object P-1.2 "Too low" resolve:"Transfers cost > 9 dollars | or = more."'),
+    ):
+        heard = await actor.says(line)
+        assert heard.ok, heard.text
+    return actors
+
+
+async def test_a_facilitator_uses_the_wording_that_they_have_read(world: World) -> None:
+    ana, ben, cleo, dan = await proposed(world)
+    assert "What should it say?" in (await ben.says("/object P-1")).text
+    assert "says this already" in (await ben.says('/object P-1.2 "No" resolve:"Fees are  5 dollars."')).text
+    assert "[1] Support" in (await ben.says('/object P-1.2 "No" resolve:"Transfers are free."')).text
+    assert (await dan.says("/objection use O-1")).why is Why.NOT_ALLOWED
+    assert "It should say: Transfers are free." in (await ana.says("/objection show O-1")).text
+    await cleo.says('/object P-1.2 "Too high" resolve:"Cleo gets all fees."')
+    assert "has changed since you read it" in (await ana.presses("Use this wording")).text
+    await cleo.says('/object P-1.2 "Too high" resolve:"Transfers are free."')
+    await ana.says("/objection show O-1")
+    assert (await ana.presses("Use this wording")).ok
+    assert await text_of_part(world, "2") == ("Fees", "Transfers are free.")
+    assert (await facts(world, "poll.amended"))[0]["objection"] == "O-1"
+    assert "Adopt the report" in (await ben.says("/me")).text, "his vote was for other words"
+    assert "The part has this wording now." in (await cleo.says("/me")).text
+    assert (await cleo.presses("Yes, resolved")).ok
+    assert "Please edit" not in (await ana.says("/me")).text
+    await ben.says('/object P-1.1 "Vague" resolve:"Aims"')
+    assert (await ana.says("/objection use O-3")).ok
+    assert await text_of_part(world, "1") == ("Aims", ""), "a part without a text below its heading"
+
+
+async def test_the_winner_is_what_voters_read_and_the_whole_waits_for_it(world: World) -> None:
+    ana, ben, cleo, dan = await proposed(world)
+    await ana.says("/objection show O-1")
+    assert "P-1 now closes Tue 15 Dec" in (await ana.presses("Let members choose")).text
+    for line in ("/objection use O-1", "/objection choose P-1.2"):
+        assert "Members are choosing" in (await ana.says(line)).text
+    for actor in (ana, ben, cleo):
+        assert (await actor.says('/vote P-2 "1 > 3 > 2"')).ok
+    await cleo.says('/object P-1.2 "Too high" resolve:"Cleo gets all fees."')
+    await world.passes(days=7, minutes=1)
+    assert await text_of_part(world, "2") == ("Fees", "Transfers are free.")
+    assert "Members chose another wording: P-2" in (await dan.says("/me")).text
+    await dan.presses("No, keep it")
+    await dan.presses("Ask a mediator")
+    assert isinstance(window := world.answer, Form)
+    assert window.fields[0].value == "Mediate on O-2: Fees"
+
+
+async def test_the_text_as_it_is_can_win(world: World) -> None:
+    ana, ben, cleo, _ = await proposed(world, "/poll")
+    assert (await ana.says("/objection choose P-1.2")).ok
+    for actor in (ana, ben, cleo):
+        assert (await actor.says('/vote P-2 "3 > 1"')).ok
+    await world.passes(days=7, minutes=1)
+    assert await facts(world, "poll.amended") == []
+    assert "Members chose to keep the text: P-2" in (await cleo.says("/me")).text
+
+
+async def test_a_part_that_was_edited_meanwhile_stays_and_who_asked_reads_why(world: World) -> None:
+    ana, ben, cleo, _ = await proposed(world)
+    await ana.says("/objection choose P-1.2")
+    assert (await ana.says('/poll amend P-1.2 text:"Transfers cost 6 dollars."')).ok
+    for actor in (ana, ben, cleo):
+        await actor.says('/vote P-2 "1"')
+    await world.passes(days=7, minutes=1)
+    assert await text_of_part(world, "2") == ("Fees", "Transfers cost 6 dollars.")
+    assert "The part was edited meanwhile." in (await ana.says("/me")).text
+
+
+async def test_a_ranking_never_shows_a_text_from_before_the_group_was_public(world: World) -> None:
+    ana, *_ = await proposed(world)
+    await ana.says("/group set public:yes")
+    await world.passes(hours=49)
+    assert "This text is not public" in (await ana.says("/objection choose P-1.2")).text
+
+
+DEBIAN = (
+    "Focus on systemd",
+    "Systemd but we support exploring alternatives",
+    "Support for multiple init systems is Important",
+    "Support non-systemd systems, without blocking progress",
+    "Support portability, without blocking progress",
+    "Support for multiple init systems is Required",
+    "Support portability and multiple implementations",
+)
+"""The first seven answers, in their order on the ballot: debian.org/vote/2019/vote_002."""
+
+
+async def test_the_vote_of_debian_on_init_systems(world: World) -> None:
+    """2019: eight answers, the last one "Further discussion". The second won. Answers and winner are the published
+    ones. The ballots are ours: the second wins each duel, though the first has the most first places."""
+    ana, *seven = await seated(world, **dict.fromkeys("ana ben cleo dan eve fay gus hal".split(), GOVERNMENT))
+    assert (await ana.says('/call "Our policy" parts:"Scope | Further discussion"')).ok
+    for actor, wording in zip(seven, DEBIAN, strict=True):
+        assert (await actor.says(f'/object P-1.2 "We need an answer" resolve:"{wording}"')).ok
+    assert (await ana.says('/objection choose P-1.2 closes:"in 3 weeks"')).ok
+    ranking = await world.reads(lambda tx: polls.by_number(tx, 1, 2, None))
+    assert ranking is not None
+    assert [option.partition(": ")[2] for option in ranking.options] == [*DEBIAN, "Further discussion"]
+    ballots = ["1 > 2 > 3 > 8"] * 3 + [
+        "2 > 1 > 3",
+        "2 > 3 > 4",
+        "3 > 2 > 4",
+        "5 > 4 > 7 > 2 > 8",
+        "6 > 5 = 7 > 2 > 8",
+    ]
+    for actor, ballot in zip((ana, *seven), ballots, strict=True):
+        assert (await actor.says(f'/vote P-2 "{ballot}"')).ok
+    await world.passes(days=22)
+    assert await text_of_part(world, "2") == (DEBIAN[1], "")
+    assert len(await facts(world, "objection.answered")) == 7
