@@ -22,7 +22,7 @@ OPTIONAL = {
     "channels:read": "nobody tells when we are invited to a channel, so what waits there comes a little later",
     "usergroups:read": "user groups cannot vote",
     "usergroups:write": "no user group moves with the turns of a rotation",
-    "pins:write": "the group's page is not pinned to its channel",
+    "pins:write": "the group's card is not pinned to its channel",
 }
 """What a workspace can leave out, and what is missing then."""
 BOT_EVENTS = ("app_home_opened", "app_mention", *OF_PLACE, *MEMBERS, *USER_GROUPS)

@@ -17,7 +17,7 @@ ABOUT: Final = "check a record.json from a group's page: has anybody changed it?
 EXAMPLES: Final = """
 A file alone cannot show whether it was changed. Compare it with what you kept:
 
-  convenor verify record.json --seen 380-ee51…   a fingerprint, or the link from a weekly post
+  convenor verify record.json --seen 380-ee51…   a fingerprint, or the link from a digest
   convenor verify record.json older.json         a record that you downloaded before
 """
 

@@ -68,7 +68,7 @@ def now(context: ReportContext[Session]) -> Iterable[Item]:
 
 
 def serving(context: ReportContext[Session]) -> Iterable[Item]:
-    """For the group's page."""
+    """For the pinned card."""
     for turn in turns.in_state(context.tx, context.group.id, State.RUNNING):
         if turn.holders:
             yield Item(turn.starts_at, views.serves(turn))

@@ -30,24 +30,26 @@ def main() -> None:
 
 def pictures() -> dict[str, str]:
     """Each picture by the name of its file."""
-    card, modal = asyncio.run(_shown())
+    card, pinned, modal = asyncio.run(_shown())
     return {
         "slack-card.svg": _drawn("A card of a poll in Slack", card),
+        "slack-pinned.svg": _drawn("The pinned card of a group in Slack", pinned),
         "slack-modal.svg": _drawn("The window that asks for a new poll in Slack", modal),
     }
 
 
-async def _shown() -> tuple[list[Json], list[Json]]:
-    """The blocks of a card on which somebody voted, and of the window that opens it."""
+async def _shown() -> tuple[list[Json], ...]:
+    """The blocks of a card on which somebody voted, of the pinned card, and of the window for a new poll."""
     async with staged() as stage:
         view = await with_a_card(stage)
         form = await stage.app.engine.handle(stage.callers.says("ana", "/poll open", where("ana", MAIN)))
         assert isinstance(form, Form)
         modal = form_view(form, Origin(""))
-        return render(view.blocks, view.reader).blocks, [
-            {"type": "header", "text": modal["title"]},
-            *modal["blocks"],
-        ]
+        await stage.says("ana", '/action add "Book the interpreters" who:@ben due:friday', MAIN)
+        await stage.says("ana", '/action add "Translate the summary" who:@esra due:monday', MAIN)
+        pinned = next(one.view for one in stage.recorder.messages.values() if one.view.is_pinned)
+        window = [{"type": "header", "text": modal["title"]}, *modal["blocks"]]
+        return *(render(each.blocks, each.reader).blocks for each in (view, pinned)), window
 
 
 def _drawn(title: str, blocks: Sequence[Json]) -> str:
