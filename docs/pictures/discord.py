@@ -13,7 +13,7 @@ from typing import Any
 
 from discord import ComponentType
 
-from adapters.discord.rendering import rendered
+from adapters.discord.rendering import posted
 from docs.pictures.make import START, staged, with_a_card
 from docs.pictures.sheet import DISCORD, Sheet, Style, Words, written
 
@@ -34,13 +34,13 @@ async def _shown() -> Sequence[Json]:
     """The components of a card on which somebody voted."""
     async with staged() as stage:
         view = await with_a_card(stage)
-        return rendered(view.blocks, view.reader, card=True).view().to_components()
+        return posted(view, 1).view().to_components()
 
 
 def _drawn(title: str, components: Sequence[Json]) -> str:
     sheet = Sheet(title, DISCORD)
     _draw(components, sheet)
-    return sheet.drawn()
+    return sheet.drawn(components[0]["accent_color"])
 
 
 def _draw(components: Sequence[Json], sheet: Sheet) -> None:

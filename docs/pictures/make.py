@@ -188,6 +188,7 @@ def _svg(title: str, lines: Sequence[Drawn]) -> str:
         f'<desc id="desc">{escape(said, quote=False)}</desc>',
     )
     frame = (
+        "<style>text {white-space: pre}</style>",  # Chromium does not hand `xml:space` down.
         f'<rect width="{width}" height="{height}" rx="10" fill="{BACKGROUND}"/>',
         f'<path d="M0 {BAR}V10a10 10 0 0 1 10-10H{width - 10}a10 10 0 0 1 10 10V{BAR}z" fill="{FRAME}"/>',
     )

@@ -161,13 +161,17 @@ class Sheet:
             self._text(self._left + 26, self._y, escape(option))
         self._y += LINE
 
-    def drawn(self) -> str:
-        """The picture, in the colours of day or night. Screen readers are given its title and all its words."""
+    def drawn(self, accent: int | None = None) -> str:
+        """The picture, in the colours of day or night. Screen readers are given its title and all its words.
+        `accent`: the colour of a line at the side of its frame."""
         said, y = "\n".join(text_of("".join(self._parts))), self._y
         if self._top:
             frame = f'<rect class="card" x="{EDGE + AVATAR + 12}" y="{self._top}" rx="8"'
             frame += f' width="{WIDTH - 2 * EDGE - AVATAR - 12}" height="{y - self._top - 4}"/>'
             self._parts.insert(0, frame)
+            if accent is not None:
+                place = f'x="{EDGE + AVATAR + 12}" y="{self._top}" width="4" height="{y - self._top - 4}"'
+                self._parts.append(f'<rect {place} rx="2" fill="#{accent:06x}"/>')
             y += 12
         size = f'width="{WIDTH}" height="{y}" viewBox="0 0 {WIDTH} {y}"'
         return (

@@ -58,6 +58,7 @@ def _drawn(title: str, blocks: Sequence[Json]) -> str:
         match block["type"]:
             case "header":
                 sheet.heading(block["text"]["text"])
+                sheet.gap(6)
             case "section":
                 for line in block["text"]["text"].replace(JOINER, "").split("\n"):
                     sheet.line(_words(line))

@@ -14,6 +14,8 @@ from storage.session import Session
 
 SHARED = timedelta(minutes=5)
 """Results that come within this time share one post."""
+MOST_SHARED = 10
+"""Results in one post. More could be too long for one message."""
 
 
 def announce_result(tx: Session, poll: Poll, at: datetime) -> None:
@@ -23,7 +25,7 @@ def announce_result(tx: Session, poll: Poll, at: datetime) -> None:
     for key in polls.closed_since(tx, poll.group_id, at - SHARED):
         if any(thread_of_card(tx, key, each) != thread_of_card(tx, poll.key, each) for each in channels):
             continue
-        if outbox.hold_back(tx, RESULT, key) == len(channels):
+        if len(polls.told_in(tx, key)) < MOST_SHARED and outbox.hold_back(tx, RESULT, key) == len(channels):
             polls.change(tx, poll.id, told_in=key)
             return
     polls.change(tx, poll.id, told_in=poll.key)
