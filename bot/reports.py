@@ -10,7 +10,7 @@ from datetime import UTC, datetime
 from enum import StrEnum
 from typing import Any, Final, Generic
 
-from bot.blocks import Button
+from bot.blocks import Button, Entry
 from bot.frozen import frozen
 from bot.people import Group
 from bot.ports import T
@@ -25,6 +25,8 @@ class Section(StrEnum):
     DECIDED = "decided"
     UNDECIDED = "undecided"
     """What ended without a decision: a tie, too few votes, cancelled."""
+    MINUTES = "minutes"
+    """Of meetings that ended. Only e-mails have them."""
     OPEN = "open"
     """What one can vote on now. `Item.at` is when it closes."""
     STANDING = "standing"
@@ -92,6 +94,8 @@ class Item:
     about: str = ""
     """The short id of the thing, where it may be a topic of a meeting. There it stands once. Several ids, parted
     by blanks, are one topic."""
+    short: str = ""
+    """The short id of the page to which its title leads in an e-mail."""
 
 
 class Result(StrEnum):
@@ -120,6 +124,22 @@ class Share:
     what: Words
     """The head of its column: "Voted"."""
     counts: Mapping[str, int]
+
+
+@frozen(kw_only=True)
+class DecisionSummary:
+    """A decision for other programs. It has only what the public would read."""
+
+    entry: Entry
+    """As in the list of decisions, and so in the feed."""
+    poll: str
+    asked_at: datetime
+    adopted: bool | None
+    progress: str
+    """How far it is carried out: "under-way". Empty where there is nothing to carry out."""
+    is_done: bool
+    parts: Mapping[str, str]
+    """The progress of each part that was adopted, by its number."""
 
 
 @frozen

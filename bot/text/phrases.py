@@ -101,6 +101,11 @@ def labelled(word: Words, text: Arg) -> Text:
     return Text("{word} {text}", word=Bold(word), text=text)
 
 
+def terms(typed: str) -> Text:
+    """A group's terms for contributions, wherever somebody is about to take part."""
+    return Text("Terms for contributions: {terms}", terms=typed)
+
+
 def comments_received(n: int) -> Words:
     """What the public said to a text."""
     return Plural("{n} comment.", "{n} comments.", n=n) if n else Text("Nobody has commented.")
