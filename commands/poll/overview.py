@@ -140,7 +140,7 @@ def _counted_as(outcome: Outcome) -> Result | None:
 def coming(context: ReportContext[Session]) -> Iterable[Item]:
     """Polls that open; and to coordinators, what had too few votes, and stakeholder groups that are silent."""
     for poll in reversed(polls.listed(context.tx, context.group.id, State.SCHEDULED.value, None, MOST)):
-        if poll.opens_at <= context.until:
+        if poll.opens_at <= context.until and not poll.is_check_in:
             text = Text("Opens {opens}.", opens=When(poll.opens_at))
             yield Item(poll.opens_at, text, title=poll.question)
     if context.coordinates:

@@ -208,7 +208,7 @@ async def test_a_busy_week_is_calm(
         assert_told_once([each for each in here if each not in meeting], TEXT if meets else "")
 
     private = [(at, message) for at, message in week.posts if message.channel.is_private]
-    assert 0 < max(Counter(each.channel for _, each in private).values()) <= 5
+    assert 0 < max(Counter(each.channel for _, each in private).values()) <= 3
     assert max(Counter((each.channel, at.date()) for at, each in private).values()) == 1
     told = Counter((each.channel, thing) for _, each in private for thing in things(each))
     assert max(told.values()) == 1, told.most_common(1)

@@ -87,6 +87,7 @@ class Somebody:
     forum: str = ""
     """Where that is a post: in which forum."""
     guild: str = payloads.GUILD
+    in_private_thread: bool = False
 
     @property
     def user(self) -> dict[str, Any]:
@@ -178,7 +179,7 @@ class Somebody:
             payload["app_permissions"] = str(self.discord.may)
             payload["member"]["roles"] = self.discord.roles.get(self.number, [])
             here = (
-                payloads.post(self.channel, self.forum)
+                payloads.post(self.channel, self.forum) | ({"type": 12} if self.in_private_thread else {})
                 if self.forum
                 else {**payload["channel"], "id": self.channel}
             )

@@ -267,6 +267,9 @@ async def test_a_question_and_its_result_stay_in_their_thread_while_it_is_there(
     await town.discord.until(lambda: len(places("No result")) == 5)
     assert (places("Green?"), places("Black?")) == ([threads[0]] * 2, [threads[1]] * 2)
     assert places("White?") == [threads[2], payloads.HOME]
+    ana.channel, ana.in_private_thread = threads[0], True
+    await ana.uses("poll", question="Milk?")
+    await town.shows("P-4")
 
 
 async def test_proposals_are_graded_by_one_menu_each_page_by_page(town: Town, ana: Somebody) -> None:
