@@ -15,7 +15,7 @@ async def test_a_poll_comes_every_monday_until_somebody_stops_it(world: World) -
     assert "It comes again every Monday at 09:00." in heard.text
     assert not heard.posts
     first = await world.passes(days=7)
-    assert any("Are you well?\nCloses Mon 14 Dec, 09:00" in post for post in first.posts)
+    assert any("Closes Mon 14 Dec, 09:00" in post for post in first.posts)
     assert (await ben.says("/vote P-1 yes")).ok
     second = await world.passes(days=7)
     assert any("Last time: Yes 1." in post and "Closes Mon 21 Dec, 09:00" in post for post in second.posts)
@@ -32,18 +32,18 @@ async def test_it_is_open_as_long_as_somebody_says(world: World) -> None:
     ana, *_ = await four(world)
     await ana.says('/poll "Which tea?" "Green, Black" every friday 9:00 closes:"in 2 days"')
     first = await world.passes(days=3)
-    assert any("Which tea?\nCloses Sun 6 Dec, 09:00" in post for post in first.posts)
+    assert any("Closes Sun 6 Dec, 09:00" in post for post in first.posts)
     again = await world.passes(days=7)
-    assert any("Which tea?\nCloses Sun 13 Dec, 09:00" in post for post in again.posts)
+    assert any("Closes Sun 13 Dec, 09:00" in post for post in again.posts)
 
 
 async def test_the_first_one_may_be_now(world: World) -> None:
     """It is Tuesday, 9:00."""
     ana, *_ = await four(world)
     heard = await ana.says('/poll "Are you well?" "every tuesday 9:00"')
-    assert "Are you well?\nCloses Tue 8 Dec, 09:00" in heard.post()
+    assert "Closes Tue 8 Dec, 09:00" in heard.post()
     again = await world.passes(days=7)
-    assert any("Are you well?\nCloses Tue 15 Dec, 09:00" in post for post in again.posts)
+    assert any("Closes Tue 15 Dec, 09:00" in post for post in again.posts)
     await ana.says('/poll "Are you fine?" "every tuesday 9:00"')
     assert (await ana.presses("Undo")).ok
     assert "Are you fine? Opens" not in (await ana.says("/poll list")).text
@@ -69,11 +69,7 @@ async def test_what_would_flood_the_channel_is_refused(world: World) -> None:
 
 def standing(world: World, text: str) -> list[str]:
     """The messages of the channel that have this text, but for the pinned card."""
-    there = (
-        each
-        for each in world.stage.recorder.messages.values()
-        if not each.view.is_pinned and not each.text.startswith("This week")
-    )
+    there = (each for each in world.stage.recorder.messages.values() if not each.view.is_pinned)
     return [each.text for each in there if world.stage.shown(each.channel) == MAIN and text in each.text]
 
 

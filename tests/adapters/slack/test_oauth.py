@@ -47,7 +47,7 @@ async def test_a_workspace_installs_us_and_takes_us_away_again(slack: Loopback, 
         assert (await comes_back(session, bot, state=state, code="c0de"))[0] == 401, "a link is good once"
     (exchanged,) = slack.called("oauth.v2.access")
     assert exchanged["code"] == "c0de"
-    assert "Nothing waits for you" in (await ana.types("me")).text
+    assert "You are in no group yet." in (await ana.types("me")).text
     # The token is not in the database as it is.
     for file in bot.folder.glob("convenor.db*"):
         assert BOT_TOKEN.encode() not in file.read_bytes()
@@ -55,9 +55,9 @@ async def test_a_workspace_installs_us_and_takes_us_away_again(slack: Loopback, 
     await bot.ends()
     await bot.start(**GIVEN)
     await ready(bot)
-    assert "Nothing waits for you" in (await ana.types("me")).text
+    assert "You are in no group yet." in (await ana.types("me")).text
     await ana.deliver("events_api", ana.event(type="tokens_revoked", tokens={"oauth": ["U1"], "bot": []}))
-    assert "Nothing waits for you" in (await ana.types("me")).text
+    assert "You are in no group yet." in (await ana.types("me")).text
     assert "Tea" in (await ana.types("group create Tea")).text
     uninstalled = ana.event(type="app_uninstalled")
     await ana.deliver("events_api", uninstalled)

@@ -109,7 +109,7 @@ async def test_what_is_unknown_is_acknowledged_and_forgotten(slack: Loopback, bo
     answer = await ana.types("opne poll")
     assert answer.words.startswith("I do not know `/wg opne`. Do you mean `/wg poll open poll`?")
     assert "I do not know `/wg member ad`" in (await ana.types("member ad @ben")).words
-    assert "Nothing waits for you" in (await ana.types("/me")).text
+    assert "You are in no group yet." in (await ana.types("/me")).text
     assert TYPED not in bot.log()
 
 

@@ -33,7 +33,7 @@ async def test_a_deaf_connection_is_replaced(slack: Loopback, rig: Rig) -> None:
     links = slack.links
     await slack.until(lambda: slack.links > links, "a new connection")
     ana = member(slack, by_socket(slack), "ana")
-    assert "Nothing waits for you" in (await ana.types("me")).text
+    assert "You are in no group yet." in (await ana.types("me")).text
     watching.cancel()
     with suppress(asyncio.CancelledError):
         await watching
