@@ -2,24 +2,23 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import replace
 from datetime import datetime
-from urllib.parse import urlencode
+from html import escape
 
 from markupsafe import Markup
 
 from adapters.console.callers import MAIN
 from adapters.console.gateway import Message
-from adapters.web import frame
+from adapters.web import frame, guides
 from adapters.web.forms import form_html
 from adapters.web.rendering import Html, Renderer, hidden
 from bot.blocks import Button
-from bot.boundary import Answer, Form, Reader
+from bot.boundary import Answer, Form, Reader, Reply
 from bot.frozen import frozen
 from bot.parse.spec import Spec
 from bot.people import Role, Seat
-from bot.system import new_key
 from bot.text import At, Plural, Text, Words
 from bot.text.seat_words import role_words
 from bot.text.writer import PlainMarkup, write
@@ -53,7 +52,7 @@ _PAGE = Markup("""<!doctype html>
 <button name="pass" value="next">{next}</button></form>
 </section>
 <main id="main">
-<h1><span class="soft">#</span>{channel}</h1>
+<h1 id="where">{where}</h1>
 <section id="talk" aria-label="{talk}" tabindex="0"><div id="messages">
 {earlier}{messages}</div></section>
 <p id="news" role="status">{news}</p>
@@ -64,7 +63,7 @@ placeholder="{type}"><button class="go">{send}</button></p>
 <datalist id="commands">
 {commands}</datalist></form>
 </main>
-<footer id="foot"><a href="/play/public">{public}</a>
+<footer id="foot"><a href="/play/public">{public}</a> <a href="/help/">{guides}</a>
 <form method="post" action="/play">{hidden}<button class="link" name="again" value="yes">{again}</button></form>
 </footer>
 </body>
@@ -82,6 +81,7 @@ _TEXTS = {
     "become": Text("Be this person"),
     "tour": Text("Two-minute tour"),
     "public": Text("See it as the public does"),
+    "guides": Text("Guides"),
     "again": Text("Start again"),
     "talk": Text("Messages"),
     "command": Text("Command"),
@@ -96,21 +96,15 @@ _MESSAGE = Markup("""<article id="{id}" class="{kind}" tabindex="-1"><p class="b
 <div class="card">{body}</div></article>
 """)
 _END = Markup("""<p><b>{said}</b> {own}</p>
-<p><a class="go" href="/play/own">{mine}</a></p>
-<p>{chat}</p>
+<p><a class="go" href="{recipe}">{mine}</a></p>
 <ul>{guides}</ul>""")
-_OWN = Markup("""<h1>{title}</h1>
-<p class="lead">{lead}</p>
-<ol><li><p>{write}</p>
-<p><code class="long">{lines}</code></p></li>
-<li><p>{again}</p>
-<p><a href="{link}">{start}</a></p></li></ol>""")
-_GUIDE = Markup('<li><a href="/play/guides/{file}">{title}</a></li>')
+_GUIDE = Markup('<li><a href="{root}/guides/{file}">{title}</a></li>')
 _GUIDES = {
-    "slack.md": Text("Convenor in your Slack, in five minutes"),
-    "discord.md": Text("Convenor in your Discord, in five minutes"),
-    "first-steps.md": Text("Your first week with it"),
+    "costs": Text("What it costs"),
+    "slack": Text("Convenor in your Slack, in five minutes"),
+    "discord": Text("Convenor in your Discord, in five minutes"),
 }
+_PUBLIC = Markup('<article id="public"><p class="by">{note}</p>\n<div class="card">{body}</div></article>\n')
 _EARLIER = Markup('<details id="earlier"><summary>{title}</summary>\n{messages}</details>\n')
 _CHECKED = Markup(" checked")
 _DONE = Markup(' class="ok"')
@@ -133,11 +127,13 @@ def page(
     who: str,
     reader: Reader,
     people: Iterable[Person],
-    steps: Iterable[tuple[str, bool]],
-    earlier: Iterable[Markup],
+    steps: Iterable[tuple[Words, bool]],
+    earlier: Sequence[Markup],
     messages: Iterable[Markup],
     news: Iterable[Words],
     specs: Iterable[Spec],
+    *,
+    is_outside: bool,
 ) -> bytes:
     """As `who` sees it. `steps` are those of the tour, and whether they are done. What is `earlier` than the visit is
     folded. The clock shows the time of `reader`."""
@@ -146,53 +142,31 @@ def page(
     def say(words: Words) -> str:
         return write(words, reader, PlainMarkup())
 
-    tour = [(_STEP.format(done=_DONE if done else "", text=text), done) for text, done in steps]
+    tour = [(_STEP.format(done=_DONE if done else "", text=say(text)), done) for text, done in steps]
     short = (spec.command for spec in specs if spec.command.short)
     html = Renderer(reader=reader)
+    folded = _EARLIER.format(title=say(Text("Earlier messages")), messages=_NOTHING.join(earlier))
     return _PAGE.format(
         **{name: say(words) for name, words in _TEXTS.items()},
         language=reader.language, title=say(Text("{who} in the Convenor playground", who=who)), style=frame.STYLE,
-        hidden=hidden(who=who), now=Html(html.say(Text("{at}", at=At(reader.now)))), channel=MAIN[1:],
+        hidden=hidden(who=who), now=Html(html.say(Text("{at}", at=At(reader.now)))),
+        where=say(Text("The public page")) if is_outside else MAIN,
         news=" ".join(map(say, news)),
         people=_NOTHING.join(_person(person, person.name == who, say) for person in people),
         steps=_NOTHING.join(step for step, _ in tour),
         end=_end(say) if all(done for _, done in tour) else "",
-        earlier=_EARLIER.format(title=say(Text("Earlier messages")), messages=_NOTHING.join(earlier)),
+        earlier=folded if earlier else "",
         messages=_NOTHING.join(messages),
         commands=_NOTHING.join(_COMMAND.format(name=each.short, about=say(each.about)) for each in short),
     ).encode()  # fmt: skip
 
 
 def _end(say: Callable[[Words], str]) -> Markup:
-    guides = (_GUIDE.format(file=file, title=say(title)) for file, title in _GUIDES.items())
+    more = (_GUIDE.format(root=guides.ROOT, file=file, title=say(title)) for file, title in _GUIDES.items())
     return _END.format(
-        said=say(Text("That was all.")), own=say(Text("Make this your own group.")), mine=say(Text("Make it mine")),
-        chat=say(Text("Or put Convenor into a chat:")), guides=_NOTHING.join(guides),
+        said=say(Text("That was all.")), own=say(Text("For your own group, a colleague sets up a server.")),
+        recipe=guides.RECIPE, mine=say(Text("Set up a server")), guides=_NOTHING.join(more),
     )  # fmt: skip
-
-
-def own(reader: Reader, stakeholders: Iterable[str], url: str) -> Html:
-    """How the played group becomes a real one, which lives by e-mail."""
-    say = Renderer(reader=reader).say
-    lines = (
-        "CONVENOR_SMTP_URL=smtps://USER:PASSWORD@mail.example.org:465",
-        "CONVENOR_MAIL_FROM=convenor@example.org",
-        f"CONVENOR_SECRET_KEY={new_key()}{new_key()}",
-    )
-    filled = urlencode({"rules": "majority", "stakeholders": " | ".join(stakeholders)})
-    return Html(
-        _OWN.format(
-            title=Html(say(Text("Make it mine"))),
-            lead=Html(say(Text("Your group lives by e-mail and in the browser. Nobody needs an account."))),
-            write=Html(say(Text("Write these three lines into the file .env, with your own mail server:"))),
-            lines="\n".join(lines),
-            again=Html(
-                say(Text("End the playground with Ctrl-C, and type “make run” again. Then open this page:"))
-            ),
-            link=f"{url}/start?{filled}",
-            start=Html(say(Text("Start a group"))),
-        )
-    )
 
 
 def _person(person: Person, chosen: bool, say: Callable[[Words], str]) -> Markup:
@@ -201,7 +175,7 @@ def _person(person: Person, chosen: bool, say: Callable[[Words], str]) -> Markup
     return _PERSON.format(
         name=person.name,
         checked=_CHECKED if chosen else "",
-        seat=", ".join(filter(None, (seat.stakeholder if seat else "", role))),
+        seat=", ".join(filter(None, (seat.stakeholder if seat else say(Text("not a member")), role))),
         waits=say(Plural("{n} thing waits", "{n} things wait", n=number)) if number else "",
     )
 
@@ -212,21 +186,26 @@ def message(
     posted: datetime,
     now: datetime,
     opens: Callable[[Button], bool],
+    chosen: str,
     *,
     is_new: bool,
 ) -> Markup:
-    """A message of Convenor in the channel, or to this person alone. `is_new`: it came when the clock was moved."""
+    """A message of Convenor in the channel, or to this person alone. `chosen`: the token of the button with which they
+    voted. `is_new`: it came when the clock was moved."""
     view = message.view
     renderer = Renderer(
         reader=replace(view.reader, now=now), hidden=hidden(who=who, card=str(message.ref)), opens=opens
     )
     at, only_you = Html(renderer.say(Text("{at}", at=At(posted)))), Html(renderer.say(_ONLY_YOU))
-    private = message.channel.is_private
+    private, body = message.channel.is_private, str(renderer.cards(view.blocks))
+    if chosen:
+        button = f'name="press" value="{escape(chosen)}"'
+        body = body.replace(button, f'{button} aria-pressed="true"')
     return _MESSAGE.format(
         id=f"m-{view.nonce}",
         kind=("private" if private else "bot") + (" new" if is_new else ""),
         note=Markup("{}. {}").format(at, only_you) if private else at,
-        body=renderer.cards(view.blocks),
+        body=Html(body),
     )
 
 
@@ -235,3 +214,10 @@ def answer(answer: Answer, who: str, opens: Callable[[Button], bool]) -> Markup:
     renderer = Renderer(reader=answer.reader, hidden=hidden(who=who), opens=opens)
     body = form_html(answer, renderer, 2) if isinstance(answer, Form) else renderer.cards(answer.blocks)
     return _MESSAGE.format(id="answer", kind="private", note=Html(renderer.say(_ONLY_YOU)), body=body)
+
+
+def public(page: Reply, who: str, opens: Callable[[Button], bool]) -> Markup:
+    """A page of the group, as somebody from outside reads it."""
+    renderer = Renderer(reader=page.reader, hidden=hidden(who=who), opens=opens)
+    note = Text("On a real server, you would confirm your comment by a link in an e-mail.")
+    return _PUBLIC.format(note=Html(renderer.say(note)), body=renderer.cards(page.blocks))

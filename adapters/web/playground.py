@@ -24,26 +24,28 @@ from adapters.console.stage import App, Build, Stage, pass_time
 from adapters.web import play_page, server
 from adapters.web.forms import read_request, with_faults
 from adapters.web.frame import HTML, Frame
+from adapters.web.guides import Guides
+from adapters.web.markup import PLATFORM
 from adapters.web.openings import Openings
 from adapters.web.pages import Pages
 from adapters.web.sessions import from_here
 from adapters.web.sign_in import reader_of
-from bot.addresses import ChannelRef, MessageRef
-from bot.boundary import Answer, Door, Form, Reader, Reply, Request
+from bot.addresses import AccountRef, ChannelRef, MessageRef
+from bot.blocks import Block, Buttons, Small, Tone, tone_of
+from bot.boundary import Answer, Door, Form, PlatformFacts, Reader, Reply, Request
 from bot.frozen import frozen
-from bot.offers import EDIT
+from bot.offers import EDIT, VOTE
 from bot.platforms import HttpRequest, HttpResponse, Serve
 from bot.ports import Clock, Gateway
 from bot.refusals import Refusal
 from bot.system import VirtualClock
-from bot.text import Text, Words, listing
+from bot.text import Text, Words, listing, verbatim
 from bot.text.plain import pressable, push
 from bot.text.writer import PlainMarkup
 
 _FOLDER = Path(__file__).parent
 STORIES = {"en": _FOLDER / "playground.txt", "fr": _FOLDER / "playground.fr.txt"}
 """The same story in each language."""
-_GUIDES = _FOLDER.parents[1] / "docs" / "guides"
 TOLD = timedelta(days=7, hours=1)
 """How long the story takes until somebody opens the page."""
 HEADERS = {
@@ -61,11 +63,23 @@ _LONGEST = timedelta(days=31)
 
 @frozen
 class Step:
-    """A step of the tour: `text`, and who does what. Without a name, anybody does it."""
+    """A step of the tour: what it says, who can do it best, and the command that does it. Any member's
+    counts alike. It is not asked for once its `poll` is over."""
 
     text: str
     name: str
     path: str
+    poll: str
+
+
+@frozen
+class Story:
+    """`lines` happen before somebody opens the playground. The `outsider` reads the public page of the poll `shown`."""
+
+    lines: list[Line]
+    tour: tuple[Step, ...]
+    outsider: str
+    shown: str
 
 
 @dataclass(slots=True)
@@ -78,11 +92,16 @@ class Playground:
     _stage: Stage = field(init=False)
     _public: Pages[Any] = field(init=False)
     _names: tuple[str, ...] = ()
-    _tour: tuple[Step, ...] = ()
+    _story: Story = field(init=False)
+    _page_of_group: ChannelRef = field(init=False)
     _done: set[Step] = field(default_factory=set)
     _posted: dict[MessageRef, datetime] = field(default_factory=dict)
     _answer: tuple[str, Answer] | None = None
     """What the last person who did something was told."""
+    _answered: MessageRef | None = None
+    """The card below which that stands."""
+    _chosen: dict[tuple[str, MessageRef], str] = field(default_factory=dict)
+    """The button with which somebody voted on a card."""
     _news: Sequence[Words] = ()
     _moved: datetime = field(init=False)
     """From when somebody moved the clock."""
@@ -96,11 +115,13 @@ class Playground:
     async def open(self, language: str = "en") -> None:
         """Plays the story on a fresh database."""
         self._language = language if language in STORIES else "en"
-        lines, tour = read_story(STORIES[self._language].read_text("utf-8"))
+        self._story = read_story(STORIES[self._language].read_text("utf-8"))
+        lines = self._story.lines
         clock = VirtualClock(self.now - TOLD)
         self._moved = self.now
-        self._tour, self._done, self._posted, self._answer, self._news = tour, set(), {}, None, ()
-        self._names = tuple(dict.fromkeys(line.name for line in lines if isinstance(line, Says)))
+        self._done, self._posted, self._chosen, self._answer, self._news = set(), {}, {}, None, ()
+        members = dict.fromkeys(line.name for line in lines if isinstance(line, Says))
+        self._names = (*members, self._story.outsider)
 
         def build(gateways: Mapping[str, Gateway], clock: Clock) -> App:
             self._app = self.build(gateways, clock)
@@ -112,6 +133,9 @@ class Playground:
         self._public = Pages(self._app.engine, self.url)
         for line in lines:
             await perform(self._stage, line)
+        asked = self._stage.callers.says(self._names[0], "", where(self._names[0], MAIN))
+        group = await self._app.engine.store.read(lambda tx: self._app.engine.call(tx, asked, {}).group)
+        self._page_of_group = ChannelRef(PLATFORM, "", group.address)
 
     async def close(self) -> None:
         self._open = False
@@ -123,10 +147,10 @@ class Playground:
             ("GET", "/", self._page), ("POST", "/do", self._do), ("POST", "/play", self._play),
             ("GET", "/play/changes", self._changes), ("GET", "/play.css", _file("play.css", "text/css")),
             ("GET", "/play.js", _file("play.js", "text/javascript")),
-            ("GET", "/play/public", self._front), ("GET", "/play/own", self._own), ("GET", "/play/guides/*", _guide),
-            ("GET", "/*", self._read),
+            ("GET", "/play/public", self._front), ("GET", "/*", self._read),
         ):  # fmt: skip
             serve(method, path, from_this_machine(answer))
+        Guides(Frame()).serve(lambda method, path, answer: serve(method, path, from_this_machine(answer)))
 
     def _note(self, message: Message) -> None:
         self._posted.setdefault(message.ref, self._stage.clock.now())
@@ -143,9 +167,13 @@ class Playground:
             except ValueError:
                 return HttpResponse(400, b"No page of the playground sends this.")
             answer = await self._app.engine.handle(request)
-            if isinstance(answer, Reply) and answer.accepted:
-                self._did(who, self._path(request))
-            self._answer = who, await self._mended(who, answer, request.where)
+            is_done = isinstance(answer, Reply) and answer.accepted
+            if is_done:
+                self._did(self._path(request), who)
+            self._note_choice(who, request, dict(sent).get("press", "") if is_done else "")
+            self._answer = who, await self._mended(answer, request)
+            if request.card or request.line:
+                self._answered = request.card
             await self._app.heartbeat.tick()
             self._note_messages(who)
             self._tell()
@@ -154,6 +182,9 @@ class Playground:
     def _request(self, who: str, sent: Sequence[tuple[str, str]]) -> Request:
         """Raises ValueError for what no page sends."""
         fields, callers = dict(sent), self._stage.callers
+        if who == self._story.outsider:
+            blank = self._from_outside(Door.LINE if "line" in fields else Door.PRESS)
+            return replace(blank, line=fields["line"]) if "line" in fields else read_request(sent, blank)
         if "line" in fields:
             return callers.says(who, fields["line"], where(who, MAIN))
         card = MessageRef.parse(fields["card"]) if fields.get("card") else None
@@ -162,12 +193,35 @@ class Playground:
         request = read_request(sent, blank)
         return replace(request, known=callers.known(who, place, " ".join(request.given.values())))
 
-    async def _mended(self, who: str, answer: Answer, place: ChannelRef) -> Answer:
+    def _from_outside(self, door: Door) -> Request:
+        """As if they had proved their e-mail address already."""
+        name = self._story.outsider
+        known = PlatformFacts(name=name, mail=f"{name.lower()}@example.org", locale=self._language)
+        who = AccountRef(PLATFORM, "", name.lower())
+        return Request(self._stage.callers.next_id(), who, self._page_of_group, door, known=known)
+
+    def _note_choice(self, who: str, request: Request, pressed: str) -> None:
+        """A button stays marked only while nothing can have changed the vote. `pressed`: its token, if it was taken."""
+        spec = self._app.engine.specs.get(self._path(request))
+        if spec is not None and spec.command.reads:
+            return
+        if request.card is None:
+            if not request.draft:  # The press that opened its window has come here before.
+                self._chosen = {key: token for key, token in self._chosen.items() if key[0] != who}
+        elif request.path == VOTE and pressed:
+            self._chosen[who, request.card] = pressed
+        else:
+            self._chosen.pop((who, request.card), None)
+
+    async def _mended(self, answer: Answer, request: Request) -> Answer:
         """A form with a wrong value in it comes again; what was given is kept."""
         if isinstance(answer, Reply) and answer.faults:
             for button in pressable(answer.blocks):
                 if button.path == EDIT:
-                    pressed = self._stage.callers.presses(who, button, place, None)
+                    pressed = Request(
+                        self._stage.callers.next_id(), request.who, request.where, Door.PRESS, path=EDIT,
+                        given=dict(button.values), known=request.known,
+                    )  # fmt: skip
                     form = await self._app.engine.handle(pressed)
                     return with_faults(form, answer.faults) if isinstance(form, Form) else answer
         return answer
@@ -227,7 +281,7 @@ class Playground:
             )
         self._news = news
         if self._stage.clock.now() >= self.now + timedelta(days=1):
-            self._did("", _A_DAY)
+            self._did(_A_DAY)
         return bool(messages)
 
     def _is_news(self, message: Message) -> bool:
@@ -240,8 +294,38 @@ class Playground:
         except Refusal:
             return ""
 
-    def _did(self, name: str, path: str) -> None:
-        self._done |= {step for step in self._tour if step.path == path and step.name in ("", name)}
+    def _did(self, path: str, who: str = "") -> None:
+        outsider = self._story.outsider
+        self._done |= {
+            step
+            for step in self._story.tour
+            if step.path == path and (step.name == outsider) == (who == outsider)
+        }
+
+    def _cards(self) -> dict[str, Sequence[Block]]:
+        """Those in the channel, by their short ids."""
+        views = (each.view for each in self._stage.recorder.messages.values() if not each.channel.is_private)
+        return {
+            block.id: view.blocks
+            for view in views
+            for block in view.blocks
+            if view.card and isinstance(block, Small)
+        }
+
+    def _steps(self, who: str) -> list[tuple[Words, bool]]:
+        """What each says to this person, and whether it is behind them."""
+        over = {
+            short
+            for short, card in self._cards().items()
+            if tone_of(card) in (Tone.DONE, Tone.NOT, Tone.OVER)
+        }
+        steps: list[tuple[Words, bool]] = []
+        for step in self._story.tour:
+            is_done, text = step in self._done or (bool(step.poll) and step.poll in over), verbatim(step.text)
+            if step.name not in ("", who) and not is_done:
+                text = Text("Become {name}. {step}", name=step.name, step=text)
+            steps.append((text, is_done))
+        return steps
 
     def _who(self, fields: Mapping[str, str]) -> str:
         return fields["who"] if fields.get("who") in self._names else self._names[0]
@@ -255,23 +339,40 @@ class Playground:
             self._seen = True
             who, now = self._who(arrived.query), self._stage.clock.now()
             people = [await self._person(name) for name in self._names]
-            own = ChannelRef.private(account(who))
-            earlier: list[Markup] = []
-            seen: list[Markup] = []
-            opens = Openings(self._app.engine).opens
-            for message in self._stage.recorder.messages.values():
-                if message.channel == own or not message.channel.is_private:
-                    at = self._posted[message.ref]
-                    (earlier if at < self.now else seen).append(
-                        play_page.message(message, who, at, now, opens, is_new=at > self._moved)
-                    )
-            if self._answer and self._answer[0] == who:
-                seen.append(play_page.answer(self._answer[1], who, opens))
-            steps = [(step.text, step in self._done) for step in self._tour]
+            earlier, seen = await self._messages(who, now)
             specs = self._app.engine.specs.values()
-            reader = Reader(self._language, now=now)
-            page = play_page.page(who, reader, people, steps, earlier, seen, self._news, specs)
+            reader, is_outside = Reader(self._language, now=now), who == self._story.outsider
+            page = play_page.page(
+                who, reader, people, self._steps(who), earlier, seen, self._news, specs, is_outside=is_outside
+            )
         return HttpResponse(200, page, HTML, HEADERS)
+
+    async def _messages(self, who: str, now: datetime) -> tuple[list[Markup], list[Markup]]:
+        """Those from before the visit, and the others. An answer stands below the card that was pressed."""
+        opens, own = Openings(self._app.engine).opens, ChannelRef.private(account(who))
+        answers = (
+            [play_page.answer(self._answer[1], who, opens)] if self._answer and self._answer[0] == who else []
+        )
+        if who == self._story.outsider:
+            asked = replace(
+                self._from_outside(Door.PAGE), path="poll show", given={"poll": self._story.shown}
+            )
+            page, paths = await self._app.engine.handle(asked), {step.path for step in self._story.tour}
+            assert isinstance(page, Reply), "it only reads"
+            # Its form is for servers that send e-mail. Here the button of its card stands in.
+            ways = tuple(each for each in pressable(self._cards()[self._story.shown]) if each.path in paths)
+            page = replace(page, blocks=(*page.blocks, Buttons(ways)))
+            return [], [play_page.public(page, who, opens), *answers]
+        earlier: list[Markup] = []
+        seen: list[Markup] = []
+        for message in self._stage.recorder.messages.values():
+            if message.channel == own or not message.channel.is_private:
+                at, chosen = self._posted[message.ref], self._chosen.get((who, message.ref), "")
+                drawn = play_page.message(message, who, at, now, opens, chosen, is_new=at > self._moved)
+                (earlier if at < self.now else seen).append(drawn)
+                if message.ref == self._answered and at >= self.now:
+                    seen, answers = seen + answers, []
+        return earlier, seen + answers
 
     async def _person(self, name: str) -> play_page.Person:
         engine, request = self._app.engine, self._stage.callers.says(name, "", where(name, MAIN))
@@ -290,18 +391,6 @@ class Playground:
     async def _front(self, arrived: HttpRequest) -> HttpResponse:
         return server.redirect(f"/{(await self._public.groups(arrived))[0].id}")
 
-    async def _own(self, arrived: HttpRequest) -> HttpResponse:
-        """How somebody gets a group like this one."""
-        engine, who = self._app.engine, self._names[0]
-        asked = self._stage.callers.says(who, "", where(who, MAIN))
-
-        def named(tx: Any) -> list[str]:
-            return [name for _, name in tx.stakeholders_to_join(engine.call(tx, asked, {}).group.id)]
-
-        reader = Reader(self._language)
-        main = play_page.own(reader, await engine.store.read(named), self.url)
-        return Frame().private(main, reader, Text("Make it mine"))
-
     # To other windows
 
     def _tell(self) -> None:
@@ -319,12 +408,17 @@ class Playground:
             await changed.wait()
 
 
-def read_story(text: str) -> tuple[list[Line], tuple[Step, ...]]:
-    """What happens before somebody opens the playground, and the tour."""
-    steps = [line[1:] for line in text.split("\n") if line.startswith(">")]
-    lines, faults = read_script("\n".join(line for line in text.split("\n") if not line.startswith(">")))
+def read_story(text: str) -> Story:
+    def rows(mark: str) -> list[list[str]]:
+        return [
+            [part.strip() for part in line[1:].split("|")] for line in text.split("\n") if line[:1] == mark
+        ]
+
+    lines, faults = read_script(
+        "\n".join(line for line in text.split("\n") if not line.startswith((">", "<")))
+    )
     assert not faults, faults
-    return lines, tuple(Step(*(part.strip() for part in step.split("|"))) for step in steps)
+    return Story(lines, tuple(Step(*row) for row in rows(">")), *rows("<")[0])
 
 
 def from_this_machine(answer: Serve) -> Serve:
@@ -348,14 +442,6 @@ def _file(name: str, kind: str) -> Serve:
         return HttpResponse(200, body, f"{kind}; charset=utf-8", {"X-Content-Type-Options": "nosniff"})
 
     return answer
-
-
-async def _guide(arrived: HttpRequest) -> HttpResponse:
-    """A guide as it was written: it is easy to read so."""
-    guide = _GUIDES / arrived.path.rpartition("/")[2]
-    if guide.suffix != ".md" or not guide.is_file():
-        return HttpResponse(404, b"This guide is not here.")
-    return HttpResponse(200, guide.read_bytes(), headers={"X-Content-Type-Options": "nosniff"})
 
 
 def _to(who: str, part: str = "") -> HttpResponse:
