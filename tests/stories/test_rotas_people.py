@@ -212,7 +212,7 @@ async def test_named_people_take_turns_and_the_welcome_names_the_guide(world: Wo
         await actor.says("/join government")
     for pool, why in (("@ben, government", "not both"), ("@ben, @zoe", "is not a member")):
         assert why in (await ana.says(f'/rota create guide "every monday" pool:"{pool}"')).text
-    assert (await ana.says('/rota create Guide "every monday" pool:"@ben @eve, me"')).ok
+    assert (await ana.says('/rota create Guía "every monday" pool:"@ben @eve, me"')).ok
     order = (await ana.says("/rota show R-1")).text
     assert "Next is the person with the fewest turns." in order
     first = re.findall(r"\b(ana|ben|cleo|eve)\b", order)
