@@ -166,7 +166,8 @@ async def test_a_poll_may_tighten_the_charter(world: World) -> None:
     await adopts(ana, "roberts-two-thirds", "quorum=1/2 | minimum=3 days")
     opened = await ana.says('/poll open "Adopt?" threshold:3/4 quorum:3/4 closes:"in 3 days"')
     assert opened.ok, opened.text
-    assert "Three-quarters vote." in opened.post()
+    assert "3 needed" in opened.post()
+    assert "three quarters" in (await ana.says("/poll show P-1")).text
 
 
 async def test_advice_may_be_asked_by_another_method(world: World) -> None:

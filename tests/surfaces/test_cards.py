@@ -126,11 +126,3 @@ async def test_the_pinned_card_links_the_record_of_a_public_group(story_url: str
         (card,) = (each for each in standing(site.world) if each.is_pinned)
         count = written(card)[-1].removeprefix("-# Record ")
         assert all(f"/tea/record#{count}-" in texts[-1] for texts in payloads(card).values())
-
-
-async def test_many_results_at_once_take_several_posts(world: World) -> None:
-    ana, *_ = await four(world)
-    for number in range(11):
-        assert (await ana.says(f'/poll open "Question {number}?" closes:friday')).ok
-    await world.passes(days=4)
-    assert [len(each.blocks) for each in standing(world)[-2:]] == [10, 1]

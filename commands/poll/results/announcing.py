@@ -14,7 +14,7 @@ from storage.session import Session
 
 SHARED = timedelta(minutes=5)
 """Results that come within this time share one post."""
-MOST_SHARED = 10
+MOST_SHARED = 30
 """Results in one post. More could be too long for one message."""
 
 

@@ -115,10 +115,10 @@ def voted_by_part(
     ]
     if apart:
         told.append(Text("You do not grade {parts}.", parts=listing(*apart)))
-    told += words.names_follow(whole, whole.voted)
+    names = words.names_follow(whole, whole.voted)
     if not waiting or read_rules(whole.rules).assents:
         told.append(Text("You can change it until {closes}.", closes=At(whole.closes_at)))
-        return Paragraph(lines(*told)), *_pages(whole, numbers)
+        return Paragraph(lines(*told, *names)), *_pages(whole, numbers)
     left = listing(*write_numbers(waiting, numbers))
     told.append(
         Plural(
@@ -129,11 +129,11 @@ def voted_by_part(
         )
     )
     if not whole.is_graded:
-        return Paragraph(lines(*told)), Buttons(buttons(whole))
+        return Paragraph(lines(*told, *names)), Buttons(buttons(whole))
     last = max((place for place, number in enumerate(numbers) if number in said), default=0)
     following = next(number for number in (*numbers[last:], *numbers) if number in waiting)
     go_on = words.vote_button(whole, Text("Next", context="page"), place=str(numbers.index(following) + 1))
-    return Paragraph(lines(*told)), Buttons((go_on,)), *_pages(whole, numbers)
+    return Paragraph(lines(*told, *names)), Buttons((go_on,)), *_pages(whole, numbers)
 
 
 def _pages(whole: Poll, numbers: Sequence[str]) -> tuple[Block, ...]:
