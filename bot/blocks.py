@@ -16,9 +16,20 @@ from bot.frozen import frozen
 from bot.text import Bold, Code, Text, Words
 
 
+class Area(StrEnum):
+    """Where on a page a heading stands, with all that follows it until the next heading or divider."""
+
+    BESIDE = "beside"
+    VOTE = "vote"
+    """In a frame, to which the top of the page leads."""
+    FORM = "form"
+    """One button follows, about the thing on the page. Its form stands in its place where that is possible."""
+
+
 @frozen
 class Heading:
     text: Words
+    area: Area | None = None
 
 
 @frozen
@@ -200,6 +211,10 @@ class Entry:
     at: datetime
     ended: datetime | None = None
     """When it was over: feeds tell of that, too."""
+    buttons: tuple[Button, ...] = ()
+    """What the reader can do with it at once. One that is `Style.PRIMARY` leads to its page."""
+    kind: Words | None = None
+    """What a citation calls it: "Decision"."""
 
     @property
     def line(self) -> Text:
@@ -263,13 +278,11 @@ def in_chat(blocks: Iterable[Block]) -> list[InChat]:
         if isinstance(block, More):
             row = (*row, block.button)
             continue
-        if isinstance(block, Entry):
-            block = Paragraph(block.line)
         if row:
             shown.append(Buttons(row))
-        row = block.buttons if isinstance(block, Buttons) else ()
+        row = block.buttons if isinstance(block, Buttons | Entry) else ()
         if not isinstance(block, Buttons):
-            shown.append(block)
+            shown.append(Paragraph(block.line) if isinstance(block, Entry) else block)
     if row:
         shown.append(Buttons(row))
     return shown

@@ -30,7 +30,7 @@ from bot.frozen import frozen
 from bot.parse.spec import GROUP, UNDO, Spec
 from bot.parse.token import TokenTooLong, pack
 from bot.refusals import Refusal, Why
-from bot.text import Link, Text, Words, listing
+from bot.text import Arg, Link, Text, Words, listing
 
 Values = tuple[tuple[str, str], ...]
 """What a button carries."""
@@ -175,6 +175,12 @@ def form(label: Words, address: str, path: str, **given: str) -> Link:
     return Link(
         label, MessageRef(ChannelRef("web", "", address), f"ask/{path.replace(' ', '.')}?{urlencode(given)}")
     )
+
+
+def page_link(label: Arg, address: str, page: str = "") -> Words:
+    """On the web it leads to the group at `address`, or to one of its pages. Without an address it is only words."""
+    to = MessageRef(ChannelRef("web", "", address), page)
+    return Text("{link}", link=Link(label, to) if address else label)
 
 
 def search(path: str) -> Buttons:

@@ -52,7 +52,7 @@ def written(
     def say(words: Words) -> str:
         return write(words, reader, _PLAIN)
 
-    entries = [block for block in blocks if isinstance(block, Entry)]
+    entries = [block for block in blocks if isinstance(block, Entry) and block.id]
     match kind:
         case "atom":
             return HttpResponse(
@@ -137,6 +137,8 @@ def _csv(rows: Iterable[Sequence[str]]) -> bytes:
 def _json(block: Block, say: Say, at: str) -> dict[str, object]:
     """What a block says, by its sort. Nothing of what can only be pressed."""
     match block:
+        case Entry(id=""):
+            return {"text": say(block.text)}
         case Entry(short, title, text, when):
             return {
                 "id": short,

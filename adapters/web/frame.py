@@ -49,12 +49,13 @@ _PLAIN: Final = PlainMarkup()
 @frozen
 class Place:
     """Where a page is: what stands at the top leads to `at`, then comes `menu`: addresses, and what they are called.
-    `here` is the one where we are."""
+    `here` is the one where we are. `me` leads to the reader's inbox, or lets them sign in."""
 
     name: str = "Convenor"
     at: str = "/"
     menu: tuple[tuple[str, Words], ...] = (("/inbox", Text("Inbox")),)
     here: str = ""
+    me: tuple[str, Words] | None = None
 
 
 @frozen
@@ -84,10 +85,10 @@ class Frame:
 
     def private(
         self, main: Html | Markup, reader: Reader, title: Words, *, status: int = 200,
-        above: Html | Markup = NOTHING, headers: Mapping[str, str] | None = None,
+        above: Html | Markup = NOTHING, headers: Mapping[str, str] | None = None, place: Place | None = None,
     ) -> HttpResponse:  # fmt: skip
         """A page of one person: no browser and no proxy keeps it."""
-        place = Place(write(Text("Inbox"), reader, _PLAIN), "/inbox", menu=())
+        place = place or Place()
         written = self.page(main, reader, place, write(title, reader, _PLAIN), above=above)
         return HttpResponse(status, written, HTML, {"Cache-Control": "no-store", **(headers or {})})
 
@@ -98,7 +99,8 @@ def _around(place: Place, language: str, operator: str) -> tuple[str, str, str]:
     skip = f'<a class="skip" href="#main">{_html(Text("Skip to the content"), language)}</a>'
     links = "\n".join(link(to, words, language, here=to == place.here) for to, words in place.menu)
     menu = f'<nav aria-label="{_html(Text("Pages"), language)}">\n{links}\n</nav>\n' if links else ""
-    top = f'<header class="top">\n<a href="{place.at}">{escape(place.name)}</a>\n{menu}</header>'
+    me = f'<a class="me" href="{place.me[0]}">{_html(place.me[1], language)}</a>\n' if place.me else ""
+    top = f'<header class="top">\n<a href="{place.at}">{escape(place.name)}</a>\n{menu}{me}</header>'
     run = f"{_html(Text('Run by {operator}.', operator=operator), language)} " if operator else ""
     kept, public = Text("Kept by Convenor."), Text("What is public here, and what is not")
     foot = f"{link('/convenor', kept, language)} {run}{link('/convenor', public, language)}"

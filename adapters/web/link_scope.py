@@ -67,31 +67,37 @@ class LinkScope(Generic[T]):
             key != page.key for key in (await self._vault.all(_space(page))).values()
         )
 
+    async def was_used(self, page: Pass) -> bool:
+        """Whether a form was sent with the link of this page."""
+        return bool(await self._vault.all(_space(page)))
+
     async def use(self, page: Pass) -> None:
         """A form was sent from this page. We remember that as long as its link lives, or the account."""
-        if page.by_link and not await self._vault.all(_space(page)):
+        if page.by_link and not await self.was_used(page):
             await self._vault.put(_space(page), str(page.account), page.key)
 
     async def allows(self, page: Pass, request: Request) -> bool:
         """Whether a request names nothing but what the link of this page is about."""
+        if request.path == NO:
+            return True
+        meant = await self.meant(request)
+        return meant is not None and self._is_about(page, meant.path, meant.given)
+
+    async def meant(self, request: Request) -> Request | None:
+        """With the command and the values that the engine goes on with: of a menu, or of a draft. None where it
+        cannot."""
         try:
             request = picked(request) if request.path == PICK else request
         except Refusal:
-            return False
-        if request.path == NO:
-            return True
-        if request.path in ENGINE_PATHS or request.draft:  # As the engine goes on with it.
-            key, who, now = (
-                request.draft or request.given.get("draft", ""),
-                str(request.who),
-                self._clock.now(),
-            )
-            draft = await self._engine.store.read(lambda tx: tx.draft(key, who, now))
-            if draft is None:
-                return False
-            is_button = request.path in ENGINE_PATHS
-            request = drafts.reopened(request, draft, key) if is_button else drafts.continued(request, draft)
-        return self._is_about(page, request.path, request.given)
+            return None
+        if request.path not in ENGINE_PATHS and not request.draft:
+            return request
+        key, who, now = request.draft or request.given.get("draft", ""), str(request.who), self._clock.now()
+        draft = await self._engine.store.read(lambda tx: tx.draft(key, who, now))
+        if draft is None:
+            return None
+        is_button = request.path in ENGINE_PATHS
+        return drafts.reopened(request, draft, key) if is_button else drafts.continued(request, draft)
 
     def of_inbox(self, page: Pass, blocks: Iterable[Block]) -> tuple[Block, ...]:
         """What waits there and stood in the e-mail: each thing is a paragraph and its buttons."""

@@ -12,6 +12,7 @@ from markupsafe import Markup
 
 from adapters.web.markup import HtmlMarkup, example
 from bot.blocks import (
+    Area,
     Block,
     Breakdown,
     Button,
@@ -61,7 +62,8 @@ def hidden(**values: str) -> Html:
     """Fields that nobody sees: `hidden(once="…")`."""
     return Html(
         "".join(
-            f'<input type="hidden" name="{name}" value="{escape(value)}">' for name, value in values.items()
+            f'<input type="hidden" name="{escape(name)}" value="{escape(value)}">'
+            for name, value in values.items()
         )
     )
 
@@ -78,7 +80,7 @@ class Renderer:
     `hidden` stands in every form (`hidden(once=…)`); without it nothing can be pressed, as for the public. `leads`
     gives the address of a button that only leads to another page; `opens` tells of one that has no address, but only
     opens something. `typed` says what stands on a page for something to
-    type: a command, or words; None leaves it as it is."""
+    type: a command, or words; None leaves it as it is. `form` is the one that stands on the page (`Area.FORM`)."""
 
     reader: Reader
     at: str = ""
@@ -87,6 +89,7 @@ class Renderer:
     leads: Callable[[Button], str] = lambda button: ""
     opens: Callable[[Button], bool] = lambda button: False
     typed: Callable[[str], Button | Words | None] = _as_it_is
+    form: Html = NOTHING
 
     def say(self, words: Words) -> str:
         return write(words, self.reader, HtmlMarkup(self.at, self.here, self._line)).replace("\n", "<br>")
@@ -122,30 +125,41 @@ class Renderer:
                 written.append(drawn)
         return Html("\n".join((*written, "</ul>") if in_list else written))
 
-    def page(self, blocks: Sequence[Block], beside: Html | Markup = NOTHING) -> Html:
-        """A whole page: the first heading names it. The first facts, with the heading above them, stand beside the
-        text, and `beside` below them."""
+    def page(self, blocks: Sequence[Block], beside: Html | Markup = NOTHING, cited: Html = NOTHING) -> Html:
+        """A whole page: the first heading names it. Beside the text stand `cited`, what belongs to `Area.BESIDE` or
+        else the first facts, and `beside`."""
         rest = list(blocks)
         top = [f'<p class="id"><bdi>{self.here}</bdi></p>'] if self.here else []
         if rest and isinstance(first := rest[0], Heading | Paragraph | State):
             top.append(self._title(first.line if isinstance(first, State) else first.text))
             rest = rest[1:]
         if rest and isinstance(rest[0], State):
-            top.append(self._block(rest.pop(0), 2))
+            state = self._block(rest.pop(0), 2)
+            if vote := next((each for each in rest if _area(each) is Area.VOTE), None):
+                assert isinstance(vote, Heading)
+                state = f'{state.removesuffix("</p>")} <a class="screen" href="#vote">{self.say(vote.text)}</a></p>'
+            top.append(state)
         elif rest and isinstance(lead := rest[0], Paragraph):
             top.append(f'<p class="lead">{self.say(lead.text)}</p>')
             rest = rest[1:]
-        facts = next((place for place, block in enumerate(rest) if isinstance(block, Facts)), None)
-        short: list[Block] = []
-        if facts is not None:
-            start = facts - isinstance(rest[facts - 1], Heading) if facts else 0
-            short, rest[start : facts + 1] = rest[start : facts + 1], []
-        main: str = self.cards(rest)
+        short = _take_beside(rest)
+        main = "\n".join(map(self._section, _sections(rest)))
         if short or beside:
             label = self.label(Text("In short"))
-            column = f'<aside aria-label="{label}">{self.cards(short)}{beside}</aside>'
+            column = f'<aside aria-label="{label}">{cited}{self.cards(short)}{beside}</aside>'
             main = f'<div class="two"><div>{main}</div>\n{column}</div>'
         return Html("\n".join((*top, main)))
+
+    def _section(self, blocks: Sequence[Block]) -> str:
+        match _area(blocks[0]):
+            case Area.VOTE:
+                return f'<section class="card screen" id="vote">{self.cards(blocks)}</section>'
+            case Area.FORM if self.form:
+                return f'<section class="screen">{self.cards(blocks[:1])}{self.form}</section>'
+            case Area.FORM:
+                return self.cards(blocks[1:])
+            case _:
+                return self.cards(blocks)
 
     def _title(self, words: Words) -> str:
         title = self.say(words)
@@ -189,17 +203,34 @@ class Renderer:
             case Divider():
                 return "<hr>"
             case Entry():
-                title = f'<a href="{self.at}/{escape(block.id)}">{say(block.title)}</a>'
-                line = f"<bdi>{escape(block.id)}</bdi> · {say(Text('{day}', day=Day(block.at)))}"
-                return (
-                    f'<li><p class="id">{line}</p><p class="title">{title}</p><p>{say(block.text)}</p></li>'
-                )
+                return self._entry(block)
             case Buttons():
                 return self._buttons(block.buttons)
             case Select(path=path):
                 return self._menu(block) if path == PICK else self._select(block)
             case _:
                 assert_never(block)
+
+    def _entry(self, entry: Entry) -> str:
+        """What waits has its buttons in place of a date. Without an id it is only a text."""
+        title, to = self.say(entry.title), f"{self.at}/{escape(entry.id)}" if self.at and entry.id else ""
+        parts = [
+            f'<p class="title"><a href="{to}">{title}</a></p>' if to else f'<p class="title">{title}</p>'
+        ]
+        if not entry.id:
+            parts = []
+        elif not entry.buttons:
+            day = self.say(Text("{day}", day=Day(entry.at)))
+            parts.insert(0, f'<p class="id"><bdi>{escape(entry.id)}</bdi> · {day}</p>')
+        parts.append(f"<p>{self.say(entry.text)}</p>")
+        match entry.buttons:
+            case (Button(style=Style.PRIMARY) as only,) if to:
+                parts.append(
+                    f'<p><a class="go" href="{to}"{self._named(only)}>{self.say(only.label)}</a></p>'
+                )
+            case buttons:
+                parts.append(self._buttons(buttons))
+        return f"<li>{''.join(parts)}</li>"
 
     # Numbers
 
@@ -265,7 +296,8 @@ class Renderer:
             elif lacks:
                 fields.append(self._search(button, to, lacks))
             else:
-                links.append(f'<a href="{to}">{self.say(button.label)}</a>')
+                style = ' class="go"' if button.style is Style.PRIMARY else ""
+                links.append(f'<a{style} href="{to}">{self.say(button.label)}</a>')
         row = f"<p>{' · '.join(links)}</p>" if links else ""
         return "".join((*fields, row, self._form("".join(pressed), "row") if pressed else ""))
 
@@ -279,12 +311,15 @@ class Renderer:
         style = ' class="go"' if button.style is Style.PRIMARY else ""
         if not style and self.opens(button):
             style = ' class="link"'
-        about = ""
-        if button.about is not None:
-            whole = Text("{label}: {about}", label=button.label, about=button.about)
-            about = f' aria-label="{self.label(whole)}"'
-        token = escape(pack(button.path, button.values))
+        token, about = escape(pack(button.path, button.values)), self._named(button)
         return f'<button{style} name="press" value="{token}"{about}>{self.say(button.label)}</button>'
+
+    def _named(self, button: Button) -> str:
+        """For people who hear it alone."""
+        if button.about is None:
+            return ""
+        whole = Text("{label}: {about}", label=button.label, about=button.about)
+        return f' aria-label="{self.label(whole)}"'
 
     def _menu(self, menu: Select) -> str:
         """A menu of commands is a list: one press is enough."""
@@ -313,6 +348,44 @@ class Renderer:
 
     def _about(self, words: Words | None) -> str:
         return f"<small>{self.say(words)}</small>" if words is not None else ""
+
+
+def _area(block: Block) -> Area | None:
+    return block.area if isinstance(block, Heading) else None
+
+
+def _sections(blocks: Iterable[Block]) -> list[list[Block]]:
+    """Each heading with what follows it. A divider that ends an area is left out."""
+    sections: list[list[Block]] = [[]]
+    for block in blocks:
+        if isinstance(block, Divider) and sections[-1] and _area(sections[-1][0]):
+            sections.append([])
+        elif isinstance(block, Heading):
+            sections.append([block])
+        else:
+            sections[-1].append(block)
+    return [each for each in sections if each]
+
+
+def _take_beside(blocks: list[Block]) -> list[Block]:
+    """Takes what stands beside the text out of `blocks`."""
+    start = next((place for place, block in enumerate(blocks) if _area(block) is Area.BESIDE), None)
+    if start is not None:
+        end = start + len(_sections(blocks[start:])[0])
+    elif (facts := next((at for at, block in enumerate(blocks) if isinstance(block, Facts)), None)) is None:
+        return []
+    else:
+        start, end = facts - (facts > 0 and isinstance(blocks[facts - 1], Heading)), facts + 1
+    taken, blocks[start:end] = blocks[start:end], []
+    return taken
+
+
+def form_button(blocks: Iterable[Block]) -> Button | None:
+    """The button whose form stands on a page."""
+    for heading, *others in _sections(blocks):
+        if _area(heading) is Area.FORM and others and isinstance(others[0], Buttons):
+            return others[0].buttons[0]
+    return None
 
 
 def _bar(numbers: Sequence[int], length: int, most: int) -> str:

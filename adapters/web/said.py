@@ -20,6 +20,7 @@ _AT: Final = "/said/"
 class _Page:
     session: str
     sent: HttpResponse
+    instead: str
 
 
 class Said:
@@ -28,13 +29,13 @@ class Said:
         self._unread: set[str] = set()
         """Browsers without cookies have no session. They come at once, and once."""
 
-    def keep(self, key: str, session: str, sent: HttpResponse) -> HttpResponse:
+    def keep(self, key: str, session: str, sent: HttpResponse, instead: str = "") -> HttpResponse:
         """Leads to the page that was `sent`, at an address that ends with `key`. Only the session with its own key can
-        read it again."""
+        read it again. `instead`: a page that shows the same, to a browser that keeps its session."""
         page = HttpResponse(
             sent.status, zlib.compress(sent.body, 1), sent.kind, {"Cache-Control": "no-store"}
         )
-        self._pages[key] = _Page(session, page)
+        self._pages[key] = _Page(session, page, instead)
         self._unread.add(key)
         if len(self._pages) > MOST:
             self._unread.discard(self._pages.popitem(last=False)[0])
@@ -47,4 +48,6 @@ class Said:
         if page is None or not (key in self._unread or page.session == session):
             return None
         self._unread.discard(key)
+        if page.instead and page.session == session:
+            return redirect(page.instead)
         return replace(page.sent, body=zlib.decompress(page.sent.body))

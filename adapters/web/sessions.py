@@ -9,6 +9,7 @@ from collections.abc import Mapping
 from dataclasses import replace
 from datetime import datetime
 from hashlib import sha256
+from hmac import compare_digest
 from typing import Final
 
 from adapters.web.links import LIFE, Damaged, Ended, Links, Pass, Use
@@ -23,6 +24,8 @@ _ENDED: Final = "plain.web ended"
 _SINGLE: Final = "single"
 """There, of each person: the keys of sessions, and the marks of links, that were ended alone."""
 _REMEMBERED: Final = 200
+_WROTE, _WROTE_FOR = "-wrote", 3600
+"""The end of the name of a second cookie, and the seconds that it lasts."""
 _FIELDS: Final = 200
 """In one form, at most."""
 _MOST: Final = 3 * 64 * 1024
@@ -64,6 +67,28 @@ def _decoded(escaped: bytes) -> str:
     return a2b_qp(escaped.replace(b"+", b" ").replace(b"=", b"=3D").replace(b"%", b"=")).decode()
 
 
+def _cookie_in(headers: Mapping[str, str], name: str) -> str:
+    cookies = (part.strip().partition("=") for part in headers.get("cookie", "").split(";"))
+    return next((value for each, _, value in cookies if each == name), "")
+
+
+def fields_of(arrived: HttpRequest) -> tuple[tuple[str, str], ...]:
+    """What a page of this site sent, whatever its mark says. Raises Damaged, TooLong."""
+    try:
+        return tuple((_decoded(name), _decoded(value)) for name, value in _pairs(arrived))
+    except ValueError as odd:
+        raise Damaged from odd
+
+
+def _pairs(arrived: HttpRequest) -> list[tuple[bytes, bytes]]:
+    pieces = arrived.body.split(b"&", _FIELDS)
+    if len(pieces) > _FIELDS or not from_here(arrived.headers):
+        raise Damaged
+    if max(map(len, pieces)) > _MOST:
+        raise TooLong
+    return [piece.partition(b"=")[::2] for piece in pieces]
+
+
 def mark_of(link: str) -> str:
     """Tells one link from others, and opens nothing."""
     return sha256(link.encode()).hexdigest()[:16]
@@ -94,12 +119,19 @@ class Sessions:
 
     async def of(self, headers: Mapping[str, str]) -> Pass | None:
         """Who is signed in."""
-        cookies = (part.strip().partition("=") for part in headers.get("cookie", "").split(";"))
-        written = next((value for name, _, value in cookies if name == self._name), "")
         try:
-            return (await self.read(Use.SESSION, written))[0]
+            return (await self.read(Use.SESSION, _cookie_in(headers, self._name)))[0]
         except (Damaged, Ended):
             return None
+
+    def wrote(self, who: Pass) -> dict[str, str]:
+        """The headers that mark the browser in which a stranger wrote something. They sign nobody in."""
+        return self._cookie(self._links.mark(f"wrote {who.user}"), _WROTE_FOR, _WROTE)
+
+    def has_written(self, who: Pass, headers: Mapping[str, str]) -> bool:
+        """Whether this browser wrote what a link carries. A program that scans e-mails has no such mark."""
+        mark = _cookie_in(headers, self._name + _WROTE)
+        return compare_digest(mark.encode(errors="replace"), self._links.mark(f"wrote {who.user}").encode())
 
     def begun(self, who: Pass) -> dict[str, str]:
         """The headers that sign somebody in: until the browser is closed, or for as long as a session can last."""
@@ -111,8 +143,8 @@ class Sessions:
         """The headers that sign somebody out, and let the browser forget our pages."""
         return {**self._cookie("", 0), "Clear-Site-Data": '"cache", "cookies", "storage"'}
 
-    def _cookie(self, value: str, age: int | None) -> dict[str, str]:
-        parts = [f"{self._name}={value}", "Path=/", "HttpOnly", "SameSite=Lax"]
+    def _cookie(self, value: str, age: int | None, kind: str = "") -> dict[str, str]:
+        parts = [f"{self._name}{kind}={value}", "Path=/", "HttpOnly", "SameSite=Lax"]
         parts += ["Secure"] if self._safe else []
         parts += [] if age is None else [f"Max-Age={age}"]
         return {"Set-Cookie": "; ".join(parts), "Cache-Control": "no-store"}
@@ -133,18 +165,12 @@ class Sessions:
     async def posted(self, arrived: HttpRequest) -> Posted:
         """Raises Damaged for what no page of ours sent to this person, TooLong, and Ended for a page that is too
         old."""
-        pieces = arrived.body.split(b"&", _FIELDS)
-        if len(pieces) > _FIELDS or not from_here(arrived.headers):
-            raise Damaged
-        if max(map(len, pieces)) > _MOST:
-            raise TooLong
-        pairs = [piece.partition(b"=")[::2] for piece in pieces]
         try:
-            once = next((_decoded(value) for name, value in pairs if name == b"once"), "")
-            page, _ = await self.read(Use.PAGE, once)
-            fields = tuple((_decoded(name), _decoded(value)) for name, value in pairs)
+            once = next((_decoded(value) for name, value in _pairs(arrived) if name == b"once"), "")
         except ValueError as odd:
             raise Damaged from odd
+        page, _ = await self.read(Use.PAGE, once)
+        fields = fields_of(arrived)
         session = await self.of(arrived.headers)
         if page.user and not page.by_link and (session is None or session.user != page.user):
             raise Damaged

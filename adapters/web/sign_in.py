@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import logging
-from collections.abc import Callable, Coroutine, Mapping
+from collections.abc import Awaitable, Callable, Coroutine, Mapping
 from dataclasses import replace
 from datetime import timedelta
 from functools import partial
@@ -18,7 +18,7 @@ from adapters.web.limits import RateLimit, SlowMail
 from adapters.web.links import LIFE, Damaged, Ended, Links, Pass, Use
 from adapters.web.mail import Letter, Mail
 from adapters.web.origin import network
-from adapters.web.rendering import hidden
+from adapters.web.rendering import NOTHING, Html, hidden
 from adapters.web.server import redirect
 from adapters.web.sessions import Posted, Sessions
 from adapters.web.short_links import shorten
@@ -49,11 +49,12 @@ _FORMS: Final = Markup("""<h1>{title}</h1>
 <label class="q" for="code">{code}</label>
 <p class="row"><input id="code" name="code" type="text" autocomplete="one-time-code" autocapitalize="characters" \
 spellcheck="false" required maxlength="20"><button>{open}</button></p>
-</form>""")
+</form>{below}""")
+_TOLD: Final = Markup('<h1>{title}</h1>\n<p class="lead">{told}</p>\n<p>{hint}</p>')
 _MAIL: Final = Markup("""<form method="post" action="/in">{once}
 <label class="q" for="mail">{label}</label>
-<p class="row"><input id="mail" name="mail" type="email" autocomplete="email" required maxlength="254">\
-<button class="go">{send}</button></p>
+<p class="row"><input id="mail" name="mail" type="email" autocomplete="email" required maxlength="254" \
+value="{mail}"><button class="go">{send}</button></p>
 </form>
 """)
 _ADDRESS: Final = Markup("""<label class="q" for="mail">{label}</label>
@@ -131,8 +132,9 @@ class SignIn(Generic[T]):
         return self.page(arrived, Text("Get your link"))
 
     def page(self, arrived: HttpRequest, title: Words, lead: Words | None = None, status: int = 200,
-             headers: Mapping[str, str] | None = None) -> HttpResponse:  # fmt: skip
-        """`lead`: why somebody is here."""
+             headers: Mapping[str, str] | None = None, *, mail: str = "",
+             below: Html = NOTHING) -> HttpResponse:  # fmt: skip
+        """`lead`: why somebody is here. `mail`: the address that they typed."""
         reader = reader_of(arrived.headers)
 
         def say(words: Words) -> str:
@@ -141,12 +143,13 @@ class SignIn(Generic[T]):
         once = hidden(once=self._links.page(Pass("")))
         by_mail = _MAIL.format(
             once=once,
+            mail=mail,
             label=say(Text("Your e-mail address, as the group knows it")),
             send=say(Text("Send me my link")),
         )
         main = _FORMS.format(
             once=once, title=say(title), lead=Markup('<p class="lead">{}</p>\n').format(say(lead)) if lead else "",
-            mail=by_mail if self.works else "",
+            mail=by_mail if self.works else "", below=below,
             code_title=say(Text("Or type a code") if self.works else Text("Type a code")),
             code_hint=say(Text("Your coordinator can read you one on the phone. It lasts 10 minutes.")),
             code=say(Text("Code, such as K7QF-3M9X-TW2P")), open=say(Text("Open my inbox")),
@@ -188,27 +191,34 @@ class SignIn(Generic[T]):
         return await self.invite(posted.one("mail"), Pass(""), arrived)
 
     async def invite(
-        self, mail: str, who: Pass, arrived: HttpRequest, errand: Errand | None = None
-    ) -> HttpResponse:
-        """Sends a link to an address. What we say, and how soon, does not tell whether anybody has it."""
+        self, mail: str, who: Pass, arrived: HttpRequest, errand: Errand | None = None,
+        again: Callable[[Words], Awaitable[HttpResponse]] | None = None,
+    ) -> HttpResponse:  # fmt: skip
+        """Sends a link to an address. What we say, and how soon, does not tell whether anybody has it. `again` shows
+        the form from which they came once more, with what is wrong with the address."""
         errand = errand or self._errand(who)
+
+        async def refused(why: Words, status: int) -> HttpResponse:
+            shown = await again(why) if again else self.page(arrived, why, mail=mail[:254])
+            return replace(shown, status=status)
+
         try:
             to = mail_address(mail)
         except ValueError:
-            return self.page(arrived, Text("This is no e-mail address. Please check it."), status=409)
+            return await refused(Text("This is no e-mail address. Please check it."), 409)
         if not to.isascii():
             arrived.next_begins()  # The mail server may take its time.
         if not await self._mail.takes(to):
             wrong = Text(
                 "Our mail server cannot write to addresses with such letters. Please use another one."
             )
-            return self.page(arrived, wrong, status=409)
+            return await refused(wrong, 409)
         if self._asked.holds(mailbox_of(to)):
-            return self.page(arrived, Text("That was very often. Try again in an hour."), status=429)
+            return await refused(Text("That was very often. Try again in an hour."), 429)
         self._asked.count(mailbox_of(to))
         if who.user and self._links.everybody_starts and not await self._spends_new_address():
             spent = Text("This server writes to no more new addresses today. Try again tomorrow.")
-            return self.page(arrived, spent, status=429)
+            return await refused(spent, 429)
         # Members are never held up by others on their network. Who is no member can have us write to anybody.
         crowd = network(arrived.address)
         waits = self._slowly.waits(crowd) if who.user else timedelta(0)
@@ -220,7 +230,13 @@ class SignIn(Generic[T]):
             told = Text("{told} It can take some hours.", told=told)
         elif waits:
             told = Text("{told} It can take some minutes.", told=told)
-        return self.page(arrived, Text("Look into your e-mail"), told)
+        title, reader = Text("Look into your e-mail"), reader_of(arrived.headers)
+        if not who.user:
+            return self.page(arrived, title, told, mail=mail)
+        hint = Text("Is the address wrong? Go back, correct it, and send it again.")
+        said = {"title": title, "told": told, "hint": hint}
+        main = _TOLD.format(**{name: write(words, reader, _PLAIN) for name, words in said.items()})
+        return self._frame.private(main, reader, title)
 
     async def _spends_new_address(self) -> bool:
         """Also for one that we know: nobody may find that out."""

@@ -117,7 +117,11 @@ class Starting(Generic[T]):
             return await self._form(posted.page, arrived, given | typed, faults)
         if posted.one("do") == "mail" and not posted.page.user:
             path = replace(who, path=START, given={**given, "send": "yes"}, key="")
-            return await self._sign_in.invite(who.mail, path, arrived, _errand(given, answer))
+
+            async def again(why: Words) -> HttpResponse:
+                return await self._form(posted.page, arrived, given | typed, (Fault(MAIL, why),))
+
+            return await self._sign_in.invite(who.mail, path, arrived, _errand(given, answer), again)
         return self._preview(posted.page, given | typed, answer)
 
     async def _may(self, who: Pass, address: str) -> bool:

@@ -257,6 +257,13 @@ def short_day(on: date, language: str, *, year: bool) -> str:
     return _day(on, "yMMMEd" if year else "MMMEd", language)
 
 
+def day_and_year(on: date, language: str) -> str:
+    """A day as people cite it: "1 February 2027"."""
+    if spoken(language) == SOURCE:
+        return f"{day_and_month(on, language)} {on.year}"
+    return _day(on, "long", language)
+
+
 def day_and_month(on: date, language: str) -> str:
     """A day without its weekday and year: "1 February"."""
     return f"{on.day} {_MONTHS[on.month - 1]}" if spoken(language) == SOURCE else _day(on, "MMMMd", language)
@@ -267,7 +274,7 @@ def _day(on: date, parts: str, language: str, *, in_full: bool = False) -> str:
     from babel.dates import format_date
 
     locale = _locale(language)
-    if parts == "full":
+    if parts in ("full", "long"):
         written = format_date(on, parts, locale)
     else:
         pattern = str(locale.datetime_skeletons[parts])

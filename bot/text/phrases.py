@@ -6,7 +6,7 @@ import re
 from collections.abc import Sequence
 
 from bot.charters import Charter
-from bot.text import Arg, Bold, Plural, Quoted, Text, Words, listing, our_text, verbatim
+from bot.text import Arg, Bold, City, Plural, Quoted, Text, Words, listing, our_text, verbatim
 from bot.text.columns import FIRST_WIDE
 from bot.text.seat_words import capital
 from bot.text.translated import composed
@@ -87,6 +87,12 @@ def _ended(typed: str) -> str:
 def saved(typed: str) -> Text:
     """Repeats what somebody typed."""
     return Text("Saved: “{reason}”", reason=typed)
+
+
+def on_the_clock(hint: Words | None, zone: str) -> Words:
+    """The hint of a field for a time, on a page."""
+    clock = Text("On the clock of {place}.", place=City(zone))
+    return Text("{first} {second}", first=hint, second=clock) if hint else clock
 
 
 def lines(first: Words, *more: Words) -> Words:
