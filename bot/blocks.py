@@ -215,6 +215,10 @@ class Entry:
     """What the reader can do with it at once. One that is `Style.PRIMARY` leads to its page."""
     kind: Words | None = None
     """What a citation calls it: "Decision"."""
+    on: datetime | None = None
+    """The day that lists and citations name, where it is not `at`: that of a meeting."""
+    address: str = ""
+    """Of its group, in a list that has things of several groups."""
 
     @property
     def line(self) -> Text:

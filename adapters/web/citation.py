@@ -23,7 +23,7 @@ def _plain(words: Words, reply: Reply) -> str:
 
 def _day(reply: Reply, entry: Entry) -> tuple[str, str]:
     """In words, and as 2026/12/10. On the clock of the group: all readers cite the same day."""
-    day = entry.at.astimezone(rules_of(reply.zone))
+    day = (entry.on or entry.at).astimezone(rules_of(reply.zone))
     return day_and_year(day, reply.reader.language), f"{day:%Y/%m/%d}"
 
 

@@ -7,11 +7,10 @@ from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from datetime import datetime, timedelta
 from hashlib import sha256
-from itertools import pairwise, takewhile
 from typing import Generic
 
 from adapters.web.links import LIFE, Pass, Use
-from bot.blocks import Block, Button, Buttons, Divider, Paragraph
+from bot.blocks import Block, Button, Entry
 from bot.boundary import Request
 from bot.commands import Record, Right
 from bot.engine import ENGINE_PATHS
@@ -100,14 +99,13 @@ class LinkScope(Generic[T]):
         return drafts.reopened(request, draft, key) if is_button else drafts.continued(request, draft)
 
     def of_inbox(self, page: Pass, blocks: Iterable[Block]) -> tuple[Block, ...]:
-        """What waits there and stood in the e-mail: each thing is a paragraph and its buttons."""
-        waiting, shown = [*takewhile(lambda block: not isinstance(block, Divider), blocks)], list[Block]()
-        for text, row in pairwise(waiting):
-            if isinstance(text, Paragraph) and isinstance(row, Buttons):
-                buttons = tuple(
-                    each for each in row.buttons if self._is_about(page, each.path, dict(each.values))
-                )
-                shown += (text, Buttons(buttons)) if buttons else ()
+        """What waits there and stood in the e-mail."""
+        shown = []
+        for entry in (block for block in blocks if isinstance(block, Entry)):
+            if buttons := [
+                each for each in entry.buttons if self._is_about(page, each.path, dict(each.values))
+            ]:
+                shown.append(replace(entry, buttons=tuple(buttons), address=""))
         return tuple(shown)
 
     def _is_about(self, page: Pass, path: str, given: Mapping[str, str]) -> bool:

@@ -213,14 +213,15 @@ class Renderer:
 
     def _entry(self, entry: Entry) -> str:
         """What waits has its buttons in place of a date. Without an id it is only a text."""
-        title, to = self.say(entry.title), f"{self.at}/{escape(entry.id)}" if self.at and entry.id else ""
+        title, at = self.say(entry.title), f"/{entry.address}" if entry.address else self.at
+        to = escape(f"{at}/{entry.id}") if at and entry.id else ""
         parts = [
             f'<p class="title"><a href="{to}">{title}</a></p>' if to else f'<p class="title">{title}</p>'
         ]
         if not entry.id:
             parts = []
         elif not entry.buttons:
-            day = self.say(Text("{day}", day=Day(entry.at)))
+            day = self.say(Text("{day}", day=Day(entry.on or entry.at)))
             parts.insert(0, f'<p class="id"><bdi>{escape(entry.id)}</bdi> · {day}</p>')
         parts.append(f"<p>{self.say(entry.text)}</p>")
         match entry.buttons:

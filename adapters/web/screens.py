@@ -119,7 +119,7 @@ class Screens(Generic[T]):
         """`request` names the group. `invited` says who they are, and who invited them. `is_limited`: their link
         opens only what it is about."""
         guest, openings = await self.guest(who, request), Openings(self.engine)
-        address = answer.address if isinstance(answer, Reply) else ""
+        address = answer.address if isinstance(answer, Reply) and not is_limited else ""
         renderer = Renderer(
             reader=answer.reader, at=f"/{address}" if address else "", hidden=guest.hidden,
             here=answer.entry.id if isinstance(answer, Reply) and answer.entry and address else "",

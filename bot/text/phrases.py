@@ -102,6 +102,24 @@ def lines(first: Words, *more: Words) -> Words:
     return first
 
 
+def each_line(text: Words) -> list[Words]:
+    """What `lines` has put together."""
+    last: list[Words] = []
+    while isinstance(text, Text) and text.args.keys() == {"lines", "line"}:
+        above, line = text.args["lines"], text.args["line"]
+        assert isinstance(above, Text | Plural)
+        assert isinstance(line, Text | Plural)
+        text, last = above, [line, *last]
+    return [text, *last]
+
+
+def what_waits(number: int) -> Words:
+    """The title of what waits for the reader."""
+    if not number:
+        return Text("Nothing waits for you")
+    return Plural("{n} thing waits for you", "{n} things wait for you", n=number)
+
+
 def labelled(word: Words, text: Arg) -> Text:
     """What a line is about, in bold, and then the line: "**Review this decision:** Send the draft?"."""
     return Text("{word} {text}", word=Bold(word), text=text)

@@ -7,9 +7,8 @@ from urllib.parse import urlencode
 
 from bot import blocks
 from bot.addresses import ChannelRef, MessageRef
-from bot.blocks import Block, Button, Buttons, Paragraph
+from bot.blocks import Area, Block, Button, Buttons, Divider, Heading, Paragraph
 from bot.commands import Need
-from bot.offers import form
 from bot.people import Group
 from bot.text import Bold, Link, Plural, Text, Words
 from bot.text.phrases import labelled, lines, marked, said, who
@@ -27,12 +26,9 @@ OPINIONS = {
 }
 
 
-def way_to_comment(group: Group, poll: Poll) -> Paragraph:
+def comment_form(poll: Poll) -> tuple[Block, ...]:
     """On the page of a text, also for somebody whom we do not know."""
-    given = {"poll": poll.short, "kind": Kind.COMMENT.value}
-    return Paragraph(
-        Text("{comment}", comment=form(Text("Write a comment"), group.address, "objection raise", **given))
-    )
+    return Heading(Text("Write a comment"), Area.FORM), Buttons((comment_button(poll),)), Divider()
 
 
 def comment_button(poll: Poll) -> Button:

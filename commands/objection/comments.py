@@ -61,7 +61,7 @@ def window(call: Call[Session], poll: Poll, form: Form, earlier: Objection | Non
         asked.insert(0, replace(which_part(call, poll, fields["part"]), required=False))
     if call.person.id is None and call.request.where.platform == MAILED:
         speaks_for = earlier.organisation if earlier else ""
-        asked.insert(0, Field("organisation", Text("Organisation"), value=speaks_for, most=ORGANISATION))
+        asked.append(Field("organisation", Text("Organisation"), value=speaks_for, most=ORGANISATION))
     given = ((name, fields[name].value) for name in ("poll", "kind") if name in fields)
     return replace(
         form,
@@ -78,17 +78,17 @@ def _opinion(value: str) -> Field:
     return Field("opinion", Text("What do you think of it?"), Input.RADIO, value=value, choices=choices)
 
 
-def within(call: Call[Session], poll: Poll, *, from_outside: bool) -> RelatedDetails:
+def within(call: Call[Session], poll: Poll, *, has_form: bool) -> RelatedDetails:
     """The newest in the details of their text, with what this reader can do, and the way to all.
-    `from_outside`: the page leads everybody to the form."""
+    `has_form`: everybody can write one on the page."""
     most = ON_PAGE if call.is_page else SHOWN
     newest = comments.newest(call.tx, poll.id, most + 1)
     title = (Heading(Text("Comments")),) if call.is_page and newest else ()
     more = views.more(call.group, poll, 2 if call.is_page else 1, is_page=call.is_page)
     blocks = (*title, *_shown(call, newest[:most]), *((more,) if len(newest) > most else ()))
     blocks = (*blocks, *views.how_many_hidden(comments.hidden(call.tx, poll.id)))
-    if from_outside:
-        return RelatedDetails((views.way_to_comment(call.group, poll), *blocks))
+    if has_form:
+        return RelatedDetails((*views.comment_form(poll), *blocks))
     writes = passes(guards.may_comment_on, call, poll) and not call.is_public
     return RelatedDetails(blocks, (views.comment_button(poll),) if writes else ())
 

@@ -85,7 +85,7 @@ def suggest(call: Call[Session], typed: str, suits: Suits) -> Sequence[Suggestio
 def within(call: Call[Session], poll: Poll) -> RelatedDetails:
     """The newest, open ones first, each with what this reader can do. A menu opens the others."""
     if poll.asks_everybody:
-        return comment_lists.within(call, poll, from_outside=_can_write(call, poll))
+        return comment_lists.within(call, poll, has_form=_can_write(call, poll))
     return _with_changes(call, poll) if poll.follows else _usual(call, poll)
 
 
@@ -99,7 +99,7 @@ def _usual(call: Call[Session], poll: Poll) -> RelatedDetails:
     raised = _raised(call.tx, poll)
     if call.is_page:  # There each part has its own.
         raised = [each for each in raised if each.poll_id == poll.id]
-    comment = (views.way_to_comment(call.group, poll),) if _can_write(call, poll) else ()
+    comment = comment_views.comment_form(poll) if _can_write(call, poll) else ()
     if not raised:
         return RelatedDetails(comment)
     supporters = objections.supporters(call.tx, poll.id)
@@ -107,14 +107,15 @@ def _usual(call: Call[Session], poll: Poll) -> RelatedDetails:
     seen = raised if call.is_page else raised[: views.SHOWN]  # Disagreement is never folded away for good.
     blocks = [block for each in seen for block in _shown(call, each, supporters, of_whole=poll.parts > 0)]
     if call.is_page:
-        return RelatedDetails((Heading(Text("Objections and answers")), *blocks, *comment))
+        return RelatedDetails((Heading(Text("What people say")), *blocks, *comment))
     return RelatedDetails((*blocks, *((views.menu(raised),) if len(raised) > views.SHOWN else ())))
 
 
 def _can_write(call: Call[Session], poll: Poll) -> bool:
-    """Whether it is a page for somebody who cannot vote, and comments from there reach us."""
-    mails = call.web is not None and call.web.mails
-    return call.is_page and mails and poll.place is None and passes(guards.may_comment_on, call, poll)
+    """Whether it is the page of the whole, and comments from there reach us."""
+    arrives = call.seat_or_none is not None or (call.web is not None and call.web.mails)
+    is_whole = poll.part_of is None
+    return call.is_page and arrives and is_whole and passes(guards.may_comment_on, call, poll)
 
 
 def show(call: Call[Session], command: Show) -> Reply:

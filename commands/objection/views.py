@@ -8,8 +8,7 @@ from bot import blocks
 from bot.addresses import MessageRef
 from bot.blocks import Block, Button, Buttons, Heading, Paragraph, Select, select
 from bot.commands import Need
-from bot.offers import VOTE, form
-from bot.people import Group
+from bot.offers import VOTE
 from bot.text import Bold, Code, Plural, Text, Usual, Words, listing, verbatim
 from bot.text.phrases import labelled, lines, said, who
 from commands.objection.commands import Kind, Resolution, State
@@ -46,13 +45,6 @@ def says(objection: Objection) -> tuple[Button, ...]:
 
 
 # In the details of the poll
-
-
-def way_to_comment(group: Group, poll: Poll) -> Paragraph:
-    """On the page of an open poll, for everybody."""
-    kind = Kind.COMMENT.value
-    comment = form(Text("Add a comment"), group.address, "objection raise", poll=poll.short, kind=kind)
-    return Paragraph(Text("Everybody can comment. {comment}", comment=comment))
 
 
 def title(objection: Objection) -> Heading:

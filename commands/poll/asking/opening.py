@@ -20,7 +20,7 @@ from bot.refusals import Fault, Refusal
 from bot.text import Text
 from bot.text.catalog import translate
 from commands.poll import commands
-from commands.poll.asking import charter_limits, edits, mentions
+from commands.poll.asking import charter_limits, edits, mentions, page_forms
 from commands.poll.asking.budgets import must_have_poll_left
 from commands.poll.asking.listed_answers import listed_answers
 from commands.poll.asking.repeating import begin, next_times, resumed
@@ -141,6 +141,8 @@ def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
             field = replace(field, hint=None)  # It says that no reply counts as agreement.
         return replace(field, value=field.value or old.get(field.name, ""))
 
+    if call.account.platform == MAILED and form.path in (Open.path, commands.Call.path):
+        form = page_forms.for_page(call, known, form)
     return mentions.offered(call, form.map_fields(filled))
 
 
@@ -154,6 +156,8 @@ def _with_parts(call: Call[Session], form: Form, like: Poll | None) -> Form:
     field = Field(
         "parts", param.kind.label or param.kind.about, Input.LONG, hint=hint, value=text, most=param.kind.most
     )
+    if any(each.name == "parts" for each in form.fields):  # It comes back with what was typed.
+        return form
     others = [each for each in form.fields if not text or each.name not in ("options", "method")]
     return replace(form, fields=(*others[:1], field, *others[1:]))
 

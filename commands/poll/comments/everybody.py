@@ -17,6 +17,7 @@ from commands.poll.details import details_of
 from commands.poll.values import Details, State
 from commands.poll.views import everybody as views
 from commands.poll.views import letters
+from commands.poll.views import page as poll_page
 from storage.polls import comments, polls, signatures
 from storage.polls.comments import WaitingText
 from storage.polls.polls import Poll
@@ -31,7 +32,7 @@ def must_reach_them(call: Call[Session]) -> None:
     since = call.group.public_from
     if since is None:
         public = button(Text("Make it public"), "group set", call.group.id, public="yes")
-        text = Text("Only your channel reads this group. To ask everybody, it needs a public page.")
+        text = Text("This group is not public. To ask everybody, it needs a public page.")
         raise Refusal(text, buttons=(public,))
     if since > call.at:
         raise Refusal(Text("Everybody can read this group from {day}. Ask them then.", day=Day(since)))
@@ -65,10 +66,14 @@ def show(call: Call[Session], poll: Poll) -> Reply:
     parts = polls.parts(call.tx, poll.id) if poll.parts else ()
     comes_by_mail = call.is_page and call.web is not None and call.web.mails
     can_comment = comes_by_mail and poll.state == State.OPEN and details.heard is not None
+    manage = (*managing.menu_buttons(call, poll), *within.manage)
     shown = views.shown(
-        details, parts, _signatories(call, details), within, managing.menu_buttons(call, poll),
+        details, parts, _signatories(call, details), within, () if call.is_page else manage,
         call.group if can_comment else None,
     )  # fmt: skip
+    if call.is_page:
+        managed = poll_page.managed(Text("Manage this call"), manage)
+        return Reply((*shown, *managed), entry=poll_page.entry(poll, details.outcome))
     return Reply(shown, window=verbatim(poll.question))
 
 

@@ -16,7 +16,7 @@ from storage.session import Session
 
 
 def on_parts(call: Call[Session], details: Details) -> tuple[Block, ...]:
-    """One table, then each part with its outcome, and what people said of it."""
+    """Each part with its outcome, and what people said of it. Once it is over, one table comes first."""
     tx, whole = call.tx, details.poll
     outcomes = outcomes_of_parts(tx, whole, public=call.is_outside)
     discussed = {each.poll_id for each in objections.of_poll(tx, whole.id)} | {*contests.parts(tx, whole.id)}
@@ -29,6 +29,8 @@ def on_parts(call: Call[Session], details: Details) -> tuple[Block, ...]:
         )
         for part in polls.parts(tx, whole.id, call.person.id)
     ]
+    if not details.is_over:  # Everybody has to read them.
+        return report.each_part(reports, None)
     is_graded = whole.is_graded and whole.state == State.CLOSED
     table = _grades(call, whole) if is_graded else report.table(reports)
     return *table, *report.each_part(reports, details.outcome)
