@@ -100,13 +100,13 @@ class LinkScope(Generic[T]):
 
     def of_inbox(self, page: Pass, blocks: Iterable[Block]) -> tuple[Block, ...]:
         """What waits there and stood in the e-mail."""
-        shown = []
-        for entry in (block for block in blocks if isinstance(block, Entry)):
-            if buttons := [
-                each for each in entry.buttons if self._is_about(page, each.path, dict(each.values))
-            ]:
-                shown.append(replace(entry, buttons=tuple(buttons), address=""))
-        return tuple(shown)
+
+        def limited(entry: Entry) -> Entry:
+            buttons = (each for each in entry.buttons if self._is_about(page, each.path, dict(each.values)))
+            return replace(entry, buttons=tuple(buttons), address="")
+
+        entries = (limited(block) for block in blocks if isinstance(block, Entry))
+        return tuple(entry for entry in entries if entry.buttons)
 
     def _is_about(self, page: Pass, path: str, given: Mapping[str, str]) -> bool:
         spec = self._engine.specs.get(path)

@@ -24,7 +24,7 @@ feature = Feature[Session](
         Handler(commands.Show, handlers.show),
         Handler(commands.List, handlers.show_list),
         Handler(commands.Set, settings.set_settings, window=settings.window),
-        Handler(commands.Home, homes.home),
+        Handler(commands.Home, homes.home, window=homes.window),
         Handler(commands.Allow, mailing_lists.allow),
         Handler(commands.Resend, undelivered.resend),
         Handler(commands.Close, handlers.close, possible=handlers.may_close),

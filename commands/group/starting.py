@@ -14,11 +14,12 @@ from bot.boundary import Field, Form, Input, Reply
 from bot.daily import MAILED, in_a_week
 from bot.feature import Call
 from bot.moments.zones import rules_of
+from bot.offers import page_link
 from bot.people import own_zone
 from bot.ready import press_button
 from bot.refusals import Fault, Refusal, not_allowed
 from bot.text import Bold, Text
-from commands.group.commands import PASTED, QUESTION, Create, Rules
+from commands.group.commands import ABOUT, PASTED, QUESTION, WHAT_FOR, Create, Rules
 from commands.group.rules import address_of, is_address
 from storage.groups import groups
 from storage.session import Session
@@ -60,10 +61,8 @@ def _addresses(name: str) -> Iterator[str]:
 
 def first_steps(call: Call[Session], command: Create) -> Reply | None:
     """Asks the first question and invites people, as somebody would do it next."""
-    ready, mark = (
-        Paragraph(Text("{ready}", ready=Bold(Text("{group} is ready.", group=call.group.name)))),
-        call.group.mark,
-    )
+    name, mark = page_link(call.group.name, call.group.address), call.group.mark
+    ready = Paragraph(Text("{ready}", ready=Bold(Text("{group} is ready.", group=name))))
     done = None
     if command.ask:
         closes = in_a_week(call.at, call.reader.zone).astimezone(rules_of(call.reader.zone))
@@ -122,11 +121,12 @@ def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
     typed = call.request.given.get("turnout", "")
     asked = (
         name,
+        Field("about", WHAT_FOR, hint=Text("One sentence. It stands on the page of the group."), most=ABOUT),
+        ask,
+        people,
         replace(rules, value=rules.value or Rules.MAJORITY.value),
         turnout.number_field(typed) if turnout.asks_for_number(typed) else turnout.menu(known.get("turnout")),
-        ask,
         *stakeholders,
-        people,
         *zone,
     )
     given = call.request.given

@@ -76,7 +76,7 @@ def _change_address(call: Call[Session], seat: MemberSeat, typed: str) -> Reply:
     changes.forget_uninvited(call, seat.person_id)
     changes.add_entry(call, "member.invited", seat.number)
     waiting, is_spent = invitations.send_some(call, call.group)
-    return sent((seat.name,), (), (), waiting if is_spent else 0, is_spent=is_spent)
+    return sent((seat.name,), (), (), waiting if is_spent else 0, 0, is_spent=is_spent)
 
 
 def unreached(call: Call[Session], mine: Membership) -> Iterator[Need]:

@@ -104,9 +104,16 @@ def _table(invited: Sequence[Invited]) -> Table:
 
 
 def sent(
-    invited: Sequence[str], added: Sequence[str], known: Sequence[str], waiting: int, *, is_spent: bool
+    invited: Sequence[str],
+    added: Sequence[str],
+    known: Sequence[str],
+    waiting: int,
+    enough: int,
+    *,
+    is_spent: bool,
 ) -> Reply:
-    """`waiting`: so many are invited later. `is_spent`: since the server can send no more today."""
+    """`waiting`: so many are invited later, once `enough` have come. `is_spent`: since the server can send no
+    more today."""
     texts = [Text("{label} {names}", label=Bold(Text("Invited:")), names=some(invited))]
     if added:
         texts.append(Text("{added} {names}", added=Bold(Text("Added:")), names=some(added)))
@@ -115,8 +122,9 @@ def sent(
     paragraphs: list[Block] = [*map(Paragraph, texts)]
     if waiting:
         later = Plural(
-            "{n} e-mail waits until some of them have come.",
-            "{n} e-mails wait until some of them have come.",
+            "{n} more invitation follows by itself, once {some} people have answered theirs.",
+            "{n} more invitations follow by themselves, once {some} people have answered theirs.",
+            some=enough,
             n=waiting,
         )
         if is_spent:

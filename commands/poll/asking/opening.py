@@ -34,7 +34,7 @@ from commands.poll.rules.part_lists import PartText
 from commands.poll.rules.terms import KeptPlaces, RollSize, Rules, roll_total
 from commands.poll.rules.turnout import awaits_invited
 from commands.poll.values import CARD, REMINDER, TELL_BEFORE, State, Visibility
-from commands.poll.views import card
+from commands.poll.views import card, page
 from commands.poll.views import everybody as everybody_views
 from commands.poll.views.words import button
 from commands.poll.voting.eligibility import add_substitutes
@@ -80,11 +80,13 @@ def open_poll(call: Call[Session], command: Open, **more: int | str) -> Reply:
         poll = open_now(call, poll, ready.roll, call.seat.number)
     details = details_of(tx, poll, group)
     if poll.asks_everybody:
-        return Reply(everybody_views.posted(poll))
-    if not details.rules.few:
-        return Reply(card.posted(details, again=series.rhythm.words() if series else None))
-    reason = translate(MORE_DAYS.source, group.language)
-    return Reply(card.posted(details, enough_from(tx, poll, poll.opens_at), reason))
+        posted = everybody_views.posted(poll)
+    elif details.rules.few:
+        reason = translate(MORE_DAYS.source, group.language)
+        posted = card.posted(details, enough_from(tx, poll, poll.opens_at), reason)
+    else:
+        posted = card.posted(details, again=series.rhythm.words() if series else None)
+    return Reply(posted, entry=page.entry(poll))
 
 
 def must_be_new(tx: Session, new: Poll, *, again: bool) -> None:

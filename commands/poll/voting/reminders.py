@@ -4,10 +4,11 @@ from __future__ import annotations
 
 from datetime import timedelta
 
+from bot.blocks import Paragraph
 from bot.boundary import Reply, View
 from bot.feature import Call, MessageContext
 from bot.refusals import Refusal
-from bot.text import Text
+from bot.text import Plural, Text, Words
 from commands.poll.commands import Nudge, Tell
 from commands.poll.managing import add_entry, must_be_open, must_be_whole, must_manage, must_take_votes
 from commands.poll.values import CARD, REMINDER, State
@@ -39,14 +40,34 @@ def may_nudge(call: Call[Session], poll: Poll) -> None:
 
 
 def nudge(call: Call[Session], command: Nudge) -> Reply:
-    """Posts the reminder now, in the place of an earlier one. It names nobody, and sends no private messages."""
+    """Posts the reminder now, in the place of an earlier one. It names nobody. Only people without a chat, who
+    see no channel, are told in private."""
     poll, tx = command.poll, call.tx
     may_nudge(call, poll)
     polls.change(tx, poll.id, reminded_at=call.at)
-    for home in groups.homes(tx, poll.group_id):
+    homes = groups.homes(tx, poll.group_id)
+    for home in homes:
         outbox.come_down(tx, REMINDER, poll.key, home, call.at)
+    boxes = [box for each in awaited.persons(tx, poll, call.at) if (box := news.mailbox(tx, each))]
+    by_mail = [box.person_id for box in boxes if box.by_mail and box.takes(call.at)]
+    for person_id in by_mail:
+        news.tell_again(tx, person_id, poll.key)
+    news.note_all(tx, Notice(by_mail, poll.closes_at, urgent=True), call.at)
     add_entry(call, poll, "poll.nudged", call.seat.number)
-    return Reply.of(Text("Reminded: the channel sees this poll again."))
+    told: list[Words] = [Text("Reminded: the channel sees this poll again.")] if homes else []
+    if by_mail or not homes:
+        told.append(
+            Plural(
+                "{n} person is reminded by e-mail, today or tomorrow.",
+                "{n} people are reminded by e-mail, today or tomorrow.",
+                n=len(by_mail),
+            )
+        )
+    if not homes and any(box.account is None for box in boxes):
+        told.append(
+            Text("People who have not answered their invitation get one reminder, a day before the end.")
+        )
+    return Reply(tuple(map(Paragraph, told)))
 
 
 def tell(call: Call[Session], command: Tell) -> Reply:
