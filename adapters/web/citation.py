@@ -42,7 +42,7 @@ def beside(reply: Reply, url: str, here: str) -> tuple[Html, Html]:
         files.append((f"{at}/{here}.csv", Text("The table as CSV")))
     check = section(Text("Check it"), language, (f"{at}/record", Text("Has anybody changed the record?")))
     return (
-        Html(f"{section(Text('Cite it'), language)}<p>{cited} {url}/<wbr>{at[1:]}/{here}</p>\n"),
+        Html(f"{section(Text('Cite it'), language)}<p>{cited} {url}/<wbr>{at[1:]}/<bdi>{here}</bdi></p>\n"),
         Html(
             f'{check}<p class="paper">{url}/<wbr>{at[1:]}/record</p>\n'
             f'<div class="screen">{section(Text("Take it with you"), language, *files)}</div>'

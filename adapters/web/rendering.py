@@ -29,6 +29,7 @@ from bot.blocks import (
     State,
     Style,
     Table,
+    Tone,
 )
 from bot.boundary import Reader
 from bot.frozen import frozen
@@ -126,8 +127,8 @@ class Renderer:
         return Html("\n".join((*written, "</ul>") if in_list else written))
 
     def page(self, blocks: Sequence[Block], beside: Html | Markup = NOTHING, cited: Html = NOTHING) -> Html:
-        """A whole page: the first heading names it. Beside the text stand `cited`, what belongs to `Area.BESIDE` or
-        else the first facts, and `beside`."""
+        """A whole page: the first heading names it. Beside the text stand what belongs to `Area.BESIDE` or else
+        the first facts, and `beside`. `cited` comes first there, unless the thing is still open."""
         rest = list(blocks)
         top = [f'<p class="id"><bdi>{self.here}</bdi></p>'] if self.here else []
         if rest and isinstance(first := rest[0], Heading | Paragraph | State):
@@ -146,7 +147,9 @@ class Renderer:
         main = "\n".join(map(self._section, _sections(rest)))
         if short or beside:
             label = self.label(Text("In short"))
-            column = f'<aside aria-label="{label}">{cited}{self.cards(short)}{beside}</aside>'
+            is_open = any(isinstance(block, State) and block.tone is Tone.OPEN for block in blocks[:2])
+            first_of_all = self.cards(short) + cited if is_open else cited + self.cards(short)
+            column = f'<aside aria-label="{label}">{first_of_all}{beside}</aside>'
             main = f'<div class="two"><div>{main}</div>\n{column}</div>'
         return Html("\n".join((*top, main)))
 

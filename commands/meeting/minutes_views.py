@@ -84,7 +84,7 @@ class Minutes:
             return Text("No member said that they were there.")
         return Text("{n} of {m} came.", n=came, m=max(came, self.members))
 
-    def _in_short(self) -> Words:
+    def in_short(self) -> Words:
         counts = (
             Plural("{n} decision", "{n} decisions", n=len(self._results(Result.DECISION))),
             Plural("{n} proposal", "{n} proposals", n=len(self._results(Result.PROPOSAL))),
@@ -110,7 +110,7 @@ class Minutes:
             )
         return (
             heading,
-            State(Text("Ended."), self._in_short(), Tone.DONE),
+            State(Text("Ended."), self.in_short(), Tone.DONE),
             Buttons((read(self.meeting),)),
             small,
         )

@@ -16,6 +16,7 @@ from bot.text import At, Bold, Plural, Text, Words
 from bot.text.catalog import day_and_year
 from bot.text.phrases import each_line, lines, on_the_clock
 from commands.meeting import views
+from commands.meeting.minutes import minutes_for
 from commands.meeting.minutes_views import Minutes
 from storage import meetings
 from storage.groups import seats
@@ -26,8 +27,8 @@ AHEAD = 3
 """Meetings to come on the page of the group."""
 
 
-def entry(call: Call[Session], meeting: Meeting) -> Entry:
-    """One that is over stands for its minutes."""
+def entry(call: Call[Session], meeting: Meeting, *, in_full: bool = False) -> Entry:
+    """One that is over stands for its minutes. `in_full`: with what came of it, which long lists cannot afford."""
     listed = replace(views.entry(meeting, call.group.name), on=meeting.starts_at, kind=Text("Meeting"))
     if meeting.state != meetings.ENDED:
         return listed
@@ -36,7 +37,7 @@ def entry(call: Call[Session], meeting: Meeting) -> Entry:
     if meeting.about:
         title = Text("{about}: minutes of {day}", about=meeting.about, day=day)
     approved = Text("Approved.") if meeting.approved_at else Text("Not approved yet.")
-    return replace(listed, title=title, text=approved)
+    return replace(listed, title=title, text=minutes_for(call, meeting).in_short() if in_full else approved)
 
 
 def of_minutes(call: Call[Session], minutes: Minutes, own: Sequence[Button]) -> tuple[Block, ...]:
@@ -75,7 +76,7 @@ def on_group_page(call: Call[Session]) -> Iterable[Block]:
         yield Facts(((Text("Next meeting"), page_link(At(first.starts_at), group.address, first.short)),))
     if shown := (*ahead, *meetings.ended(tx, group.id, 1, since=call.begins)):
         yield Heading(Text("Meetings"))
-        yield from (entry(call, each) for each in shown)
+        yield from (entry(call, each, in_full=True) for each in shown)
 
 
 def form(call: Call[Session], known: Mapping[str, Any], window: Form) -> Form:

@@ -92,6 +92,7 @@ async def at_work(coastal: Coastal) -> None:
     await site.world.passes(days=8)
     await sends(
         hana, "Ask 6 people", await hana.reads(f"{AT}/ask/poll.open?like=P-2"),
+        like="P-2",
         question="Publish the sensor data each month?", text="The readings are published on the first day.",
     )  # fmt: skip
     for each in (hana, *members.values()):

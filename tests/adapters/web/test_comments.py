@@ -8,14 +8,10 @@ from tests.adapters.web.test_door import founded
 HOSTILE = "<script>alert(1)</script> Clocks drift & stop."
 
 
-async def writes(
-    site: Site, text: str, mail: str = "zoe@example.org", press: str = "Write a comment"
-) -> Page:
-    """Somebody from outside fills in the form, and follows the link in the e-mail."""
-    visitor = site.visitor()
-    page = await visitor.reads("/harmattan/P-1" if press == "Write a comment" else "/harmattan/P-2")
-    assert "Everybody can comment" in page.said
-    form = await visitor.presses(press, page)
+async def writes(site: Site, text: str, mail: str = "zoe@example.org", poll: str = "P-1") -> Page:
+    """Somebody from outside fills in the form on the page, and follows the link in the e-mail on another device."""
+    visitor, phone = site.visitor(), site.visitor()
+    form = await visitor.reads(f"/harmattan/{poll}")
     asked = ("Your name", "Your e-mail address", "Organisation", "Your comment")
     assert all(f">{label}</label>" in form.text for label in asked)
     given = {"f-text": text, "f-organisation": "Harbour Co-op"}
@@ -23,18 +19,20 @@ async def writes(
         "Send comment", form, **given, **{"f-own_name": "Zoe Adler", "f-own_mail": mail}
     )
     assert f"Open the link that we send to {mail} to post it." in sent.said
+    assert "<form" not in sent.text, "nothing asks for an address or a code"
     (letter,) = site.letters.take()
     assert "With this link you post what you wrote." in text_of(letter)
-    posts = await visitor.reads(link_in(letter))
+    posts = await phone.reads(link_in(letter))
     assert text in posts.said, "they read once more what they post"
-    return await visitor.presses("Send comment", posts, **given)
+    assert "Comment posted" not in posts.said, "scanners open links, too"
+    return await phone.presses("Send comment", posts, **given)
 
 
 async def test_a_comment_from_outside_is_posted_by_a_link(site: Site) -> None:
     ana = site.world.person("ana")
     await founded(site, before='/poll "Written for the group?" closes:"in 9 days"')
     assert (await ana.says('/poll "Publish the draft?" closes:"in 5 days"')).ok
-    assert "Comment posted" in (await writes(site, HOSTILE, press="Add a comment")).said
+    assert "Comment posted" in (await writes(site, HOSTILE, poll="P-2")).said
     assert "Zoe Adler ⟦guest⟧ comments on “Publish the draft?”" in (await ana.whispers("/me")).text
     page = await site.visitor().reads("/harmattan/O-1")
     assert HOSTILE in page.said

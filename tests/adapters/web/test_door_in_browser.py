@@ -49,7 +49,7 @@ async def test_from_an_e_mail_to_a_counted_vote(site: Site, browser: Browser) ->
         for _ in range(3):
             with suppress(Error):  # It would have to send the form once more.
                 await one.go_back(wait_until="commit")
-            assert "You are here as" not in await one.locator("body").inner_text()
+            assert "Amina" not in await one.locator("body").inner_text()
     assert "Yes: 2. No: 0" in await result(site)
 
 
@@ -118,22 +118,3 @@ async def test_everybody_can_use_its_pages(site: Site, browser: Browser) -> None
                 await _press(page, "Yes")
             assert not await faults(page), address
             assert await overflow(page) <= 0, address
-    site.letters.take()
-    async with browser.page(width=320) as stranger:  # They comment without an account.
-        await stranger.goto(f"{site.url}/harmattan/P-1")
-        await stranger.get_by_text("Add a comment").click()
-        wrote = {
-            "Your name": "Zoe Adler",
-            "Your e-mail address": "zoe@example.org",
-            "Your comment": "Clocks drift.",
-        }
-        for label, text in wrote.items():
-            await stranger.get_by_label(label).fill(text)
-        assert not await faults(stranger)
-        await _press(stranger, "Send comment")
-        (letter,) = site.letters.take()
-        await stranger.goto(link_in(letter))
-        await _press(stranger, "Send comment")
-        assert "Comment posted" in await stranger.locator("main").inner_text()
-        await stranger.goto(f"{site.url}/harmattan/P-1")
-        assert "Clocks drift." in await stranger.locator("main").inner_text()

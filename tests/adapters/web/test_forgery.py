@@ -132,12 +132,10 @@ async def test_forged_comments_hold_up_nothing_and_name_nobody(office: PostOffic
     await invites(site, ana, "Vera Lind <vera@gov.example>, government")
     assert "Vera Lind (invited)" in (await ana.says("/member list")).text
     zoe = site.visitor()
-    form = await zoe.presses("Write a comment", await zoe.reads("/harmattan/P-1"))
+    form = await zoe.reads("/harmattan/P-1")
     given = {"f-text": "Fine.", "f-own_name": "Zoe Adler", "f-own_mail": "zoe@registry.example"}
     await zoe.presses("Send comment", form, **given)
-    await zoe.presses(
-        "Send comment", await zoe.reads(link_in(site.letters.take()[-1])), **{"f-text": "Fine."}
-    )
+    await zoe.reads(link_in(site.letters.take()[-1]))
     assert "Zoe Adler ⟦guest⟧: Fine." in (await zoe.reads("/harmattan/P-1")).said
 
 

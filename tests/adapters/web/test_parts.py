@@ -50,7 +50,7 @@ async def test_proposals_are_graded_on_one_page(site: Site) -> None:
     form = await visitor.reads("/mag/ask/poll.open")
     chapters = "\n\n".join(f"{n}. Chapter {n}\n{'All of it. ' * 100}" for n in range(1, 51))
     asked = await visitor.presses(
-        "Post poll", form, **{"f-question": "Adopt the report?", "f-parts": chapters}
+        "Ask 4 people", form, **{"f-question": "Adopt the report?", "f-parts": chapters}
     )
     assert "Posted: Adopt the report?" in asked.said
     assert "Chapter 50 All of it." in (await site.visitor().reads("/mag/P-2")).said

@@ -1,0 +1,187 @@
+"""The home of a group without a chat, in a browser without scripts."""
+
+from __future__ import annotations
+
+import re
+
+from tests.adapters.web.coastal import AT, PURPOSE, REPORT, at_work, sends, started
+from tests.adapters.web.site import Page, Site, link_in, text_of
+
+HEAD = "Coastal Data WG Decisions Meetings Actions"
+
+
+def headings(page: Page) -> list[str]:
+    return [re.sub("<[^>]+>", "", each) for each in re.findall("<h[12][^>]*>(.*?)</h[12]>", page.text)]
+
+
+async def test_what_comes_first_on_each_page(site: Site) -> None:
+    coastal = await started(site)
+    await at_work(coastal)
+    hana, luz, stranger = coastal.hana, coastal.members["luz"], site.visitor()
+
+    home = await luz.reads(AT)
+    first = ["5 things wait for you", "Also open", "New results", "Meetings", "Who we are", "Follow"]
+    assert headings(home) == first
+    assert home.said.count(REPORT) == 1, "what waits is not listed again"
+    assert all(
+        f'<p class="title"><a href="{AT}/{each}">' in home.text for each in ("M-2", "A-1", "P-5", "P-6")
+    )
+    assert PURPOSE in home.said
+    assert "Manage group" not in home.said
+    assert "Manage group" in (await hana.reads(AT)).said
+    for page in (home, inbox := await luz.reads("/inbox")):
+        assert f"{HEAD} New Luz Vega" in page.said
+        assert "You are here as" not in page.said
+        assert "Agree to all" not in page.said, "nobody agrees to what they have not read"
+        assert page.said.count("Stand aside") == 1, "a short question has its answers beside it"
+    assert "Show polls" not in inbox.said
+    assert (await luz.presses("Read and vote", inbox)).address.endswith(f"{AT}/P-5")
+    assert "<table" not in (await luz.reads(f"{AT}/P-5")).text.partition("Your vote</h2>")[0]
+
+    public = await stranger.reads(AT)
+    assert headings(public)[1:5] == ["What do you think?", "Being decided", "Decisions", "Meetings"]
+    assert f"{HEAD} Sign in" in public.said
+    assert "Answered. 1 comment, 1 answer." in public.said, "nothing vanishes"
+    assert (await stranger.reads(f"{AT}/new")).status == 404
+
+    decision = await stranger.reads(f"{AT}/D-2")
+    assert headings(decision)[1:3] == ["What follows", "What we asked, and what we heard"]
+    for tag in (
+        'property="og:title" content="D-2 Passed: Publish the sensor data each month?"',
+        'name="citation_title" content="Publish the sensor data each month?"',
+        'name="citation_publication_date" content="2026/12/19"',
+    ):
+        assert tag in decision.text
+    minutes = await stranger.reads(f"{AT}/M-1")
+    assert headings(minutes)[0] == "Minutes of 4 December 2026"
+    assert "Who was there" in headings(minutes)
+    assert (
+        "Coastal Data WG (2026). Minutes of 4 December 2026. Meeting M-1 of 4 December 2026." in minutes.said
+    )
+
+    # Who asked looks after the question on its page.
+    assert "More time" not in (await luz.reads(f"{AT}/P-6")).said
+    question = await hana.reads(f"{AT}/P-6")
+    form = await hana.presses("More time", question)
+    assert HEAD in form.said
+    assert "On the clock of Nairobi." in form.said
+    longer = await sends(hana, "Save", form, until="2026-12-30T12:00", reason="Holidays")
+    assert "Meet in Mombasa in March?" in longer.said, "it leads back"
+    await sends(hana, "Save", await hana.presses("Edit question", question), question="Meet in Lamu?")
+    await site.world.passes(days=2)
+    site.letters.take()
+    assert "5 people are reminded by e-mail" in (await hana.presses("Remind voters", question)).said
+    await site.world.passes(days=1)
+    assert sum("Meet in Lamu?" in text_of(letter) for letter in site.letters.take()) == 5
+    await sends(hana, "Cancel poll", await hana.presses("Cancel poll", question), reason="Too early")
+    await hana.presses("Undo", await coastal.begins("Question", "Ask 6 people", question="A slip?"))
+    decisions = (await hana.reads(f"{AT}/decisions")).said
+    assert "Meet in Lamu? Cancelled." in decisions
+    assert "A slip?" not in decisions
+
+
+async def test_a_link_leads_on_to_the_pages_of_a_private_group(site: Site) -> None:
+    coastal = await started(site)
+    femi, forwarded = site.visitor(), site.visitor()
+    invitation = await femi.reads(coastal.invitations["femi"])
+    second = await forwarded.reads(coastal.invitations["femi"])
+    assert (await femi.reads(AT)).status == 404, "opening a link signs nobody in"
+    assert "send me my link" in (await femi.reads(AT)).said
+    for elsewhere in ("//evil.example", "https://evil.example", "/\\evil.example"):
+        assert (await femi.sends("/do", {**invitation.sends("Decisions")[1], "go": elsewhere})).status == 403
+    decisions = await femi.presses("Decisions", invitation)
+    assert (decisions.status, decisions.address) == (200, f"{site.url}{AT}/decisions")
+    assert "This link was used already" in (await forwarded.presses("Decisions", second)).said
+
+
+async def test_one_number_says_how_many_can_vote(site: Site) -> None:
+    coastal = await started(site)
+    hana = coastal.hana
+    seen = await sends(
+        hana, "Continue", await hana.reads(f"{AT}/ask/member.import"), list="Olu, olu@example.org, observer"
+    )
+    await hana.presses("Send invitations", seen)
+    home = await hana.reads(AT)
+    assert "Can vote 6 people" in home.said
+    assert "0 of 6" in (await hana.reads(f"{AT}/P-1")).said
+    assert "7 members 6 people can vote." in (await hana.presses("Members", home)).said
+    assert "Ask 6 people" in (await hana.reads(f"{AT}/ask/poll.open")).said
+
+
+async def test_a_mailing_list_is_added_and_removed_by_forms(site: Site) -> None:
+    hana = (await started(site)).hana
+
+    async def channels() -> Page:
+        return await hana.presses("Channels", await hana.presses("Manage group", await hana.reads(AT)))
+
+    form = await hana.presses("Add a mailing list", await channels())
+    wrong = await hana.presses("Ask this address", form, **{"f-home": "gauges at example"})
+    assert "This is no e-mail address." in wrong.said
+    assert 'value="gauges at example"' in wrong.text
+    await sends(hana, "Ask this address", wrong, home="gauges@lists.example.org")
+    await site.world.passes(minutes=1)
+    (letter,) = (each for each in site.letters.take() if each["To"] == "gauges@lists.example.org")
+    (link,) = re.findall(r"http\S+group\.allow\?code=(\w+)", text_of(letter))
+    allowed = await sends(hana, "Allow", await hana.reads(f"/ask/group.allow?code={link}"), code=link)
+    assert "Added: gauges@lists.example.org." in allowed.said
+    listed = await channels()
+    (key,) = re.findall(r'name="pick" value="(\w+)"', listed.text)
+    assert "Removed: gauges@lists.example.org" in (await hana.presses("Send", listed, pick=key)).said
+
+
+async def test_bad_input_says_what_to_do_and_keeps_what_was_typed(site: Site) -> None:
+    coastal = await started(site)
+    hana, long = coastal.hana, "Thirty-one gauges are older than twenty years."
+
+    again = await hana.presses(
+        "Continue", await hana.reads("/start"), **{"f-name": "coastal data wg", "f-about": long}
+    )
+    assert "here already. Choose another name." in again.said
+    assert long in again.text
+
+    new = await hana.reads(f"{AT}/new")
+    assert "Ask them then." in (await hana.presses("Call for comments", new)).said, "before they write"
+    form = await hana.presses("Question", new)
+    assert form.text.partition("<details")[0].count('class="q"') == 4
+    wrong = await hana.presses(
+        "Ask 6 people",
+        form,
+        **{"f-question": "Tea?", "f-text": long, "f-parts": "A\nB", "f-closes": "2020-01-01T10:00"},
+    )
+    assert (wrong.status, wrong.text.count(long), wrong.text.count("A\nB")) == (409, 1, 1)
+    assert "<details open>" in wrong.text
+
+    for _ in range(2):
+        assert "Posted: Tea?" in (await sends(hana, "Ask 6 people", form, question="Tea?")).said
+    assert (await hana.reads(f"{AT}/P-3")).status == 404, "a form that is sent twice is done once"
+    same = await hana.presses(
+        "Ask 6 people", await hana.presses("Question", new), **{"f-question": "Tea?", "f-text": long}
+    )
+    assert "open already" in same.said
+    assert long in same.said
+
+    await site.world.passes(hours=49)
+    old = await hana.presses("Ask 6 people", form, **{"f-question": "Coffee?", "f-text": long})
+    assert "Please send it again." in old.said
+    assert long in old.text
+    assert "Posted: Coffee?" in (await sends(hana, "Ask 6 people", old, question="Coffee?")).said
+    signed_out = await site.visitor().presses("Ask 6 people", old, **{"f-question": "Milk?", "f-text": long})
+    assert f"What you wrote {long}" in signed_out.said
+
+    zoe = site.visitor()
+    typed = {"f-own_name": "Zoe", "f-own_mail": "zoe at example", "f-text": long}
+    wrong = await zoe.presses("Send comment", await zoe.reads(f"{AT}/P-3"), **typed)
+    assert all(each in wrong.text for each in ("This is no e-mail address.", 'value="zoe at example"', long))
+    site.letters.take()
+    await zoe.presses("Send comment", wrong, **{**typed, "f-own_mail": "zoe@example.org"})
+    (letter,) = site.letters.take()
+    for _ in range(2):
+        await zoe.reads(link_in(letter))
+    assert (await hana.reads(f"{AT}/P-3")).said.count(long) == 1, "its link posts it once"
+
+    wrong = await site.visitor().presses(
+        "Send me my link", await site.visitor().reads("/in"), mail="hana at example"
+    )
+    assert 'value="hana at example"' in wrong.text
+    hostile = await hana.reads(f'{AT}/ask/poll.open?"><script>=1')
+    assert "<script>" not in hostile.text
