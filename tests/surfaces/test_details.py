@@ -91,7 +91,7 @@ async def test_when_it_has_closed(world: World) -> None:
         reason="It is too long.",
         closed="Tuesday 8 December 2026, 09:00 UTC",
         change={
-            "[[Manage this poll|Ask again; Break the tie; Carried out; Set review date; Replace]]": managing,
+            "[[Manage this poll|Ask again; Break the tie; Set review date; Replace]]": managing,
         },
     )
 

@@ -34,7 +34,7 @@ async def test_what_comes_first_on_each_page(site: Site) -> None:
         assert "You are here as" not in page.said
         assert "Agree to all" not in page.said, "nobody agrees to what they have not read"
         assert page.said.count("Stand aside") == 1, "a short question has its answers beside it"
-    assert "Show polls" not in inbox.said
+    assert "poll.list" not in inbox.text
     assert (await luz.presses("Read and vote", inbox)).address.endswith(f"{AT}/P-5")
     assert "<table" not in (await luz.reads(f"{AT}/P-5")).text.partition("Your vote</h2>")[0]
 
