@@ -146,7 +146,7 @@ def saved(whole: Decision, history: History, now: Progress, note: str, *, is_new
 
 def page(history: History, now: Progress, zone: str) -> tuple[Block, ...]:
     """A row for each part, and how many were how far at the end of each quarter."""
-    blocks: list[Block] = [Heading(Text("Follow-up")), summary(history, now)]
+    blocks: list[Block] = [Heading(Text("What follows")), summary(history, now)]
     if len(now.parts) < 2:
         return tuple(blocks)
     head = Text("Part"), Text("State"), Text("Owner"), Text("Date"), Text("Note")

@@ -26,40 +26,55 @@ Row = tuple[Words, Words]
 
 def show(call: Call[Session]) -> Reply:
     group, about = call.group, groups.profile(call.tx, call.group.id).about
-    blocks, rows = _parts(call)
+    is_home = not call.is_public and group.stage is not Stage.CLOSED
+    needs = (
+        [need for need in call.registry.waiting(call) if need.group in (group.id, None)] if is_home else []
+    )
+    waiting = [need.on_page(call.at) for need in needs[:WAITING]]
+    blocks, rows, links = _parts(call, {entry.id for entry in waiting})
     facts = Facts(tuple({**dict(_facts(call)), **dict(rows)}.items()))
     beside = Heading(Text("Who we are"), Area.BESIDE)
-    if call.is_public or group.stage is Stage.CLOSED:
+    if not is_home:
         top: list[Block] = [Heading(verbatim(group.name))]
         if group.stage is Stage.CLOSED:
             ended = Text("This group ended on {day}. Its record stays here.", day=Day(group.last_at))
             top.append(State(Text("Closed", context="group"), ended))
-        return Reply((*top, Paragraph(views.unchecked(about)), *blocks, beside, facts, _ways_on(call)))
-    needs = [need for need in call.registry.waiting(call) if need.group in (group.id, None)]
-    waiting = [need.on_page(call.at) for need in needs[:WAITING]]
+        return Reply((*top, Paragraph(views.unchecked(about)), *blocks, beside, facts, _ways_on(call, links)))
     more = (Buttons((Button(Text("Open inbox"), "me"),)),) if len(needs) > WAITING else ()
-    others = _without(blocks, {entry.id for entry in waiting})
     purpose = (Paragraph(verbatim(about)),) if about else ()
     return Reply(
-        (Heading(what_waits(len(needs))), *waiting, *more, *others, beside, *purpose, facts, _ways_on(call))
+        (
+            Heading(what_waits(len(needs))),
+            *waiting,
+            *more,
+            *blocks,
+            beside,
+            *purpose,
+            facts,
+            _ways_on(call, links),
+        )
     )
 
 
-def _parts(call: Call[Session]) -> tuple[list[Block], list[Row]]:
-    """What the features tell, and the facts with which their parts begin."""
+def _parts(call: Call[Session], waiting: Collection[str]) -> tuple[list[Block], list[Row], list[Button]]:
+    """What the features tell, and the facts or links with which their parts begin."""
     features = sorted(
         call.registry.features,
         key=lambda each: _FIRST.index(each.name) if each.name in _FIRST else len(_FIRST),
     )
     blocks: list[Block] = []
     rows: list[Row] = []
+    links: list[Button] = []
     for feature in features:
         part = [*feature.overview.page(call)] if feature.overview.page else []
         if part and isinstance(facts := part[0], Facts):
             rows += facts.rows
             del part[0]
-        blocks += part
-    return blocks, rows
+        if part and isinstance(row := part[0], Buttons):
+            links += row.buttons
+            del part[0]
+        blocks += _without(part, waiting)
+    return blocks, rows, links
 
 
 def _facts(call: Call[Session]) -> Iterator[Row]:
@@ -80,13 +95,13 @@ def _facts(call: Call[Session]) -> Iterator[Row]:
         yield Text("Facilitates now"), Text("{names}", names=listing(*names))
 
 
-def _ways_on(call: Call[Session]) -> Buttons:
+def _ways_on(call: Call[Session], links: Sequence[Button]) -> Buttons:
     group_id, buttons = call.group.id, []
     if not call.is_public:
         buttons.append(button(Text("Members"), "member list", group_id))
     if call.coordinates and call.group.stage is not Stage.CLOSED:
         buttons.append(button(Text("Manage group"), "manage", group_id))
-    return Buttons((*buttons, button(Text("Record"), "record verify", group_id)))
+    return Buttons((*buttons, *links, button(Text("Record"), "record verify", group_id)))
 
 
 def _without(blocks: Sequence[Block], waiting: Collection[str]) -> Iterator[Block]:

@@ -45,7 +45,7 @@ async def test_what_comes_first_on_each_page(site: Site) -> None:
     assert (await stranger.reads(f"{AT}/new")).status == 404
 
     decision = await stranger.reads(f"{AT}/D-2")
-    assert headings(decision)[1:3] == ["What follows", "What we asked, and what we heard"]
+    assert headings(decision)[1:4] == ["What follows", "Who does what", "What we asked, and what we heard"]
     for tag in (
         'property="og:title" content="D-2 Passed: Publish the sensor data each month?"',
         'name="citation_title" content="Publish the sensor data each month?"',
@@ -69,11 +69,14 @@ async def test_what_comes_first_on_each_page(site: Site) -> None:
     assert "Meet in Mombasa in March?" in longer.said, "it leads back"
     await sends(hana, "Save", await hana.presses("Edit question", question), question="Meet in Lamu?")
     await site.world.passes(days=2)
+    assert "load the page again" in (await hana.presses("Remind voters", question)).said
+    question = await hana.reads(f"{AT}/P-6")
     site.letters.take()
     assert "5 people are reminded by e-mail" in (await hana.presses("Remind voters", question)).said
     await site.world.passes(days=1)
     assert sum("Meet in Lamu?" in text_of(letter) for letter in site.letters.take()) == 5
-    await sends(hana, "Cancel poll", await hana.presses("Cancel poll", question), reason="Too early")
+    form = await hana.presses("Cancel poll", await hana.reads(f"{AT}/P-6"))
+    await sends(hana, "Cancel poll", form, reason="Too early")
     await hana.presses("Undo", await coastal.begins("Question", "Ask 6 people", question="A slip?"))
     decisions = (await hana.reads(f"{AT}/decisions")).said
     assert "Meet in Lamu? Cancelled." in decisions

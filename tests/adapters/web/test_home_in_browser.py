@@ -79,7 +79,7 @@ async def test_the_tasks_of_a_group_without_a_chat(site: Site, browser: Browser)
         text = await luz.press("Read and vote")
         assert luz.page.url == f"{home}/P-5"
         assert text.index(REPORT) < text.index("Old readings stay online") < text.index("Agree to all")
-        assert "You voted" in await luz.press("Agree to all")
+        assert "You agree to all 3 parts" in await luz.press("Agree to all")
         assert luz.presses == 2, "a member reads a report in parts, and agrees"
 
     async with phone_of(coastal.hana) as hana:
