@@ -18,6 +18,9 @@ def upgrade() -> None:
     calm_channel()
     follow_up_and_reports()
     settings_in_the_first_message()
+    own_words()
+    other_tools()
+    hosts_forget()
 
 
 def one_card_for_a_meeting() -> None:
@@ -77,3 +80,73 @@ def follow_up_and_reports() -> None:
 
 def settings_in_the_first_message() -> None:
     op.add_column("mailbox", sa.Column("is_first", sa.Boolean(), server_default=sa.true(), nullable=False))
+
+
+def other_tools() -> None:
+    """Tokens and webhooks."""
+    op.create_table(
+        "token",
+        sa.Column("key", sa.String(), primary_key=True),
+        sa.Column("account", sa.String(), nullable=False, index=True),
+        sa.Column("name", sa.String(), nullable=False),
+        sa.Column("hash", sa.String(), nullable=False, unique=True),
+        sa.Column("at", UtcDateTime(), nullable=False),
+    )
+    op.create_table(
+        "webhook",
+        sa.Column("key", sa.String(), primary_key=True),
+        sa.Column("group_id", sa.Integer(), sa.ForeignKey("group.id"), nullable=False, index=True),
+        sa.Column("number", sa.Integer(), nullable=False),
+        sa.Column("host", sa.String(), nullable=False),
+        sa.Column("since", UtcDateTime(), nullable=False),
+    )
+    op.create_table(
+        "webhook_heard",
+        sa.Column("webhook_key", sa.String(), sa.ForeignKey("webhook.key"), primary_key=True),
+        sa.Column("decision", sa.String(), primary_key=True),
+        sa.Column("digest", sa.String(), nullable=False),
+        sa.Column("is_done", sa.Boolean(), nullable=False),
+    )
+
+
+def hosts_forget() -> None:
+    op.create_table(
+        "forgetting",
+        sa.Column(
+            "person_id", sa.Integer(), sa.ForeignKey("person.id"), primary_key=True, autoincrement=False
+        ),
+        sa.Column("is_kept", sa.Boolean(), nullable=False),
+        sa.Column("at", UtcDateTime(), nullable=False),
+        sa.Column("is_warned", sa.Boolean(), nullable=False),
+        sa.Column("days", sa.Integer(), nullable=False),
+        sa.Column("counted_at", UtcDateTime(), nullable=False),
+    )
+
+
+def own_words() -> None:
+    """Three texts of a group's own, and its glossary."""
+    for column in ("terms", "proposal_question", "member_question"):
+        op.add_column("group", sa.Column(column, sa.String(), server_default="", nullable=False))
+    op.create_table(
+        "proposal_answer",
+        sa.Column("poll_id", sa.Integer(), sa.ForeignKey("poll.id"), primary_key=True, autoincrement=False),
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("question", sa.String(), nullable=False),
+        sa.Column("seq", sa.Integer(), nullable=False),
+    )
+    op.create_table(
+        "asked_member",
+        sa.Column("group_id", sa.Integer(), sa.ForeignKey("group.id"), primary_key=True),
+        sa.Column("participant", sa.Integer(), primary_key=True),
+        sa.Column("since", UtcDateTime(), nullable=False),
+    )
+    op.create_table(
+        "glossary_word",
+        sa.Column("group_id", sa.Integer(), sa.ForeignKey("group.id"), primary_key=True),
+        sa.Column("folded", sa.String(), primary_key=True),
+        sa.Column("key", sa.String(), nullable=False, unique=True),
+        sa.Column("word", sa.String(), nullable=False),
+        sa.Column("meaning", sa.String(), nullable=False),
+        sa.Column("author", sa.Integer(), nullable=False),
+        sa.Column("at", UtcDateTime(), nullable=False),
+    )

@@ -17,7 +17,7 @@ from bot.boundary import Reader, View
 from bot.parse.token import pack
 from bot.ports import ADDRESSES, NewAddresses
 from bot.text import Text
-from commands.poll.comments.everybody import must_have_answers
+from commands.poll.comments.everybody import unanswered
 from tests.adapters.web.mailing_list import LIST, MailingList
 from tests.adapters.web.post_office import PostOffice, opened_office
 from tests.adapters.web.site import Page, Site, link_in, opened, text_of
@@ -124,7 +124,7 @@ async def test_forged_comments_hold_up_nothing_and_name_nobody(office: PostOffic
     await people.hears("Mallory <vera@gov.example>", "Buy more.", post)
     await office.holds()
     assert "www.evil" not in (await ana.says("/object O-1")).text
-    await site.world.reads(lambda tx: must_have_answers(tx, 1, lambda _: True))
+    assert not await site.world.reads(lambda tx: unanswered(tx, 1))
     budget = NewAddresses.LIST_WRITERS
     left = await site.world.app.engine.store.write(lambda tx: tx.spend_new_addresses(budget, at, 1000))
     assert left == budget.a_day - 2
