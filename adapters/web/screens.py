@@ -51,7 +51,7 @@ _PRESSED: Final = Markup(
 _LINKED: Final = Markup('<p><a href="/{address}/{id}">{title}</a></p>\n')
 _MORE: Final = Markup('\n<h2>{more}</h2>\n<p><a href="/inbox">{open}</a></p>')
 _OWN_LINK: Final = re.compile(
-    rb'<a(?: class="([a-z]+)")? href="(/(?!in"|in/|convenor|guides)[^"]+)"[^>]*>(.*?)</a>'
+    rb'<a(?: class="([a-z]+)")? href="(/(?!in"|in/|convenor|help)[^"]+)"[^>]*>(.*?)</a>'
 )
 """A link to a page that may need a session. What people typed has no tags and no quotes left."""
 
