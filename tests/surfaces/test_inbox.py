@@ -24,6 +24,7 @@ WSIS = OwnGroup(
     lost_role=False,
     polls=2,
     actions=5,
+    requests=0,
     missed=0,
     facilitator="Ben",
 )

@@ -33,9 +33,7 @@ def read_role(typed: str) -> str:
         raise Misread(Text("“{role}” reads like a number. Choose another name.", role=words))
     if re.search(r"(?:^| )<?@", words):
         raise Misread(
-            Text(
-                "Write only the role, without names. Turns go to all members, or to some stakeholder groups."
-            )
+            Text("Write only the role. Name people like this: {example}", example=Code('pool:"@ben, @dan"'))
         )
     return meant(words)
 

@@ -21,6 +21,8 @@ def upgrade() -> None:
     own_words()
     other_tools()
     hosts_forget()
+    groups_ask_each_other()
+    rotation_among_people()
 
 
 def one_card_for_a_meeting() -> None:
@@ -150,3 +152,76 @@ def own_words() -> None:
         sa.Column("author", sa.Integer(), nullable=False),
         sa.Column("at", UtcDateTime(), nullable=False),
     )
+
+
+def rotation_among_people() -> None:
+    op.add_column("rota", sa.Column("people", sa.String(), server_default="", nullable=False))
+
+
+def groups_ask_each_other() -> None:
+    op.create_table(
+        "family_link",
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("larger_id", sa.Integer(), nullable=False),
+        sa.Column("state", sa.String(), nullable=False),
+        sa.Column("until", UtcDateTime(), nullable=True),
+        sa.Column("reason", sa.String(), nullable=False),
+        sa.Column("changed_by", sa.Integer(), nullable=False),
+        sa.Column("changed_at", UtcDateTime(), nullable=False),
+        sa.ForeignKeyConstraint(["group_id"], ["group.id"]),
+        sa.ForeignKeyConstraint(["larger_id"], ["group.id"]),
+        sa.PrimaryKeyConstraint("group_id", "larger_id"),
+    )
+    op.create_index("ix_family_link_larger_id", "family_link", ["larger_id"])
+    op.create_table(
+        "group_request",
+        sa.Column("id", sa.Integer(), nullable=False),
+        sa.Column("key", sa.String(), nullable=False),
+        sa.Column("asker_id", sa.Integer(), nullable=False),
+        sa.Column("text", sa.String(), nullable=False),
+        sa.Column("asked_at", UtcDateTime(), nullable=False),
+        sa.Column("is_offer", sa.Boolean(), nullable=False),
+        sa.Column("state", sa.String(), nullable=False),
+        sa.Column("holder_id", sa.Integer(), nullable=False),
+        sa.Column("taken_by", sa.Integer(), nullable=False),
+        sa.Column("due_at", UtcDateTime(), nullable=False),
+        sa.ForeignKeyConstraint(["asker_id"], ["group.id"]),
+        sa.PrimaryKeyConstraint("id"),
+        sa.UniqueConstraint("key"),
+        sqlite_autoincrement=True,
+    )
+    op.create_table(
+        "request_side",
+        sa.Column("request_id", sa.Integer(), nullable=False),
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("number", sa.Integer(), nullable=False),
+        sa.Column("from_id", sa.Integer(), nullable=False),
+        sa.Column("since", UtcDateTime(), nullable=False),
+        sa.Column("is_advice", sa.Boolean(), nullable=False),
+        sa.Column("is_unknown", sa.Boolean(), nullable=False),
+        sa.Column("left_at", sa.Integer(), nullable=False),
+        sa.Column("is_open", sa.Boolean(), nullable=False),
+        sa.Column("changed_at", UtcDateTime(), nullable=False),
+        sa.ForeignKeyConstraint(["group_id"], ["group.id"]),
+        sa.ForeignKeyConstraint(["request_id"], ["group_request.id"]),
+        sa.PrimaryKeyConstraint("request_id", "group_id"),
+        sa.UniqueConstraint("group_id", "number"),
+    )
+    op.create_index("ix_request_side_given", "request_side", ["from_id", "group_id", "since"])
+    op.create_index("ix_request_side_open", "request_side", ["group_id", "is_open", "changed_at"])
+    op.create_table(
+        "request_step",
+        sa.Column("id", sa.Integer(), nullable=False),
+        sa.Column("request_id", sa.Integer(), nullable=False),
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("kind", sa.String(), nullable=False),
+        sa.Column("to_id", sa.Integer(), nullable=False),
+        sa.Column("text", sa.String(), nullable=False),
+        sa.Column("poll_key", sa.String(), nullable=False),
+        sa.Column("due_at", UtcDateTime(), nullable=False),
+        sa.Column("at", UtcDateTime(), nullable=False),
+        sa.ForeignKeyConstraint(["request_id"], ["group_request.id"]),
+        sa.PrimaryKeyConstraint("id"),
+        sqlite_autoincrement=True,
+    )
+    op.create_index("ix_request_step_request_id", "request_step", ["request_id"])
