@@ -1,11 +1,16 @@
-"""A pasted list of people: lines that somebody typed, a table from a spreadsheet, or the *To* line of an e-mail."""
+"""A pasted list of people: lines that somebody typed, a table from a spreadsheet, or the *To* line of an e-mail.
+
+The exports of two other tools are taken as they are: the memberships of Loomio, and the participants of OpenSlides.
+"""
 
 from __future__ import annotations
 
 import csv
+import io
 import re
 from collections.abc import Callable, Sequence
 from contextlib import suppress
+from itertools import takewhile, zip_longest
 from typing import Final
 
 from bot.addresses import mail_address
@@ -21,23 +26,35 @@ MOST_LINES = 2000
 _LONGEST_LINE = 1000
 _LONGEST_TO = 64_000
 """Characters of a line, and of one with many addresses."""
-_LONGEST = {"name": 100, "stakeholder": 100, "region": 60, "affiliation": 100}
+_LONGEST = {"name": 100, "stakeholder": 100, "region": 60, "affiliation": 100, "until": 60}
 """Characters of each value."""
-_IN_ORDER = ("name", "stakeholder", "role", "region", "affiliation")
+_IN_ORDER = ("name", "stakeholder", "role", "region", "affiliation", "until")
 """What the values of a line mean where no heading says it."""
 _HEADINGS: Final = {
-    "name": "name|full name|person|people|who|member|participant",
+    "name": "name|full name|person|people|who|member|participant|user name",
     "first": "first name|given name",
     "last": "last name|surname|family name",
-    "address": "address|e-mail|email|mail|e-mail address|email address",
+    "address": "address|e-mail|email|mail|e-mail address|email address|user email",
     "stakeholder": "stakeholder|stakeholders|stakeholder group|constituency",
     "role": "role",
     "region": "region",
-    "affiliation": "organisation|organization|affiliation|company|employer",
+    "affiliation": "organisation|organization|affiliation|company|employer|structure level|structure levels",
     "language": "language",
+    "until": "until|term|term ends|term end|end of term|term until",
+    "admin": "admin",
+    "groups": "groups",
+    "username": "username",
+    "active": "is active|active",
+    "locked": "locked out",
+    "password": "default password|initial password|password",
 }
 """How people call a column."""
 _COLUMN: Final = {word: column for column, words in _HEADINGS.items() for word in words.split("|")}
+_OPENSLIDES: Final = {"admin": "coordinator", "staff": "facilitator", "default": "observer"}
+"""Its usual groups. All others, such as its delegates, are members."""
+_LOOMIO: Final = re.compile(r"(?i)group(?:.id)?.user(?:.id)?.user.name.user.email")
+_NO: Final = ("0", "false", "no")
+_YES: Final = ("1", "true", "yes")
 _MAIL: Final = re.compile(r"<?(?:mailto:)?([^\s<>()\[\],;:\"@]+@[^\s<>()\[\],;:\"@]+)>?")
 _EACH: Final = re.compile(rf".*?{_MAIL.pattern}|.+$")
 """The people in a value, where only blanks part them."""
@@ -59,6 +76,8 @@ class ListedPerson:
     address: str = ""
     """Their e-mail address."""
     language: str = ""
+    until: str = ""
+    """The last day of their term, as it was written."""
 
 
 class PastedList:
@@ -66,14 +85,27 @@ class PastedList:
     them."""
 
     def __init__(self, pasted: str) -> None:
-        rows = enumerate(pasted.split("\n" if "\n" in pasted else "|"), 1)
+        self._pasted = pasted = pasted.removeprefix("\ufeff")
+        rows = _of_loomio([*enumerate(pasted.split("\n" if "\n" in pasted else "|"), 1)])
         self.lines = [(number, line) for number, line in rows if line.strip()]
         self._separator = ""
         """Of a table with a heading."""
         self._columns = _heading(self.lines[0][1]) if self.lines else ()
         if self._columns:
-            self._separator = _separator_of(self.lines[0][1])
-            del self.lines[0]
+            self._heading = self.lines[0][1]
+            self._separator = _separator_of(self._heading)
+            self.lines = _whole_rows(self.lines[1:], self._separator)
+
+    def without_passwords(self) -> str:
+        """The list as it may be kept. OpenSlides exports first passwords."""
+        if "password" not in self._columns:
+            return self._pasted
+        kept = io.StringIO()
+        writer = csv.writer(kept, delimiter=self._separator, lineterminator="\n")
+        for _, line in self.lines:
+            fields = zip_longest(self._columns, _fields(line, self._separator), fillvalue="")
+            writer.writerow("" if column == "password" else value for column, value in fields)
+        return f"{self._heading}\n{kept.getvalue()}"
 
     def people(self, line: str, is_stakeholder: IsStakeholder = lambda name: False) -> list[ListedPerson]:
         """Who stands in a line: one person, or several with an e-mail address each. Raises Refusal."""
@@ -82,18 +114,54 @@ class PastedList:
         if not fields or max(map(len, fields)) > _LONGEST_LINE:
             raise Refusal(Text("The line is longer than {most} characters.", most=_LONGEST_LINE))
         if self._columns:
-            return [self._by_heading(fields)]
+            return [self._by_heading(fields, is_stakeholder)]
         return [_by_order(each, is_stakeholder) for each in _apart(fields, is_stakeholder)]
 
-    def _by_heading(self, fields: Sequence[str]) -> ListedPerson:
+    def _by_heading(self, fields: Sequence[str], is_stakeholder: IsStakeholder) -> ListedPerson:
         if any(fields[len(self._columns) :]):
             raise Refusal(Text("There are more than {most} values.", most=len(self._columns)))
         values = dict(zip(self._columns, fields, strict=False))
         name, address = _parted(values.pop("name", ""))
         parts = (values.pop("first", ""), name, values.pop("last", ""))
         address = _parted(values.pop("address", ""))[1] or address
-        values.pop("", None)  # Columns that we do not know.
-        return _person(" ".join(filter(None, parts)), address, **values)
+        name = " ".join(filter(None, parts)) or values.get("username", "")
+        if values.get("active", "").casefold() in _NO or values.get("locked", "").casefold() in _YES:
+            raise Refusal(Text("The account of {name} is deactivated.", name=name or address))
+        groups = [each.strip() for each in values.get("groups", "").split(",") if each.strip()]
+        roles = [_OPENSLIDES.get(each.casefold(), "member") for each in groups]
+        roles += ["coordinator"] if values.get("admin", "").casefold() in _YES else []
+        values["role"] = values.get("role") or max(roles, key=lambda role: Role(role).rank, default="")
+        named = (each for each in groups if each.casefold() not in _OPENSLIDES and is_stakeholder(each))
+        values["stakeholder"] = values.get("stakeholder") or next(named, "")
+        return _person(name, address, **{key: values.get(key, "") for key in (*_IN_ORDER[1:], "language")})
+
+
+Rows = list[tuple[int, str]]
+
+
+def _of_loomio(rows: Rows) -> Rows:
+    """Loomio exports all of a group in one file, with a table for each kind of thing. Only that of memberships is kept,
+    without those in subgroups. Other lists stay as they are."""
+    first = next((at for at, (_, line) in enumerate(rows) if _LOOMIO.match(line)), None)
+    if first is None:
+        return rows
+    heading, *table = takewhile(lambda row: row[1].strip(" \t\r,;"), rows[first:])
+    groups = [_fields(line[:_LONGEST_LINE], _separator_of(heading[1]))[0] for _, line in table]
+    return [heading, *(row for row, group in zip(table, groups, strict=True) if group == groups[0])]
+
+
+def _whole_rows(rows: Rows, separator: str) -> Rows:
+    """A value in quotes may have several lines, such as a comment."""
+    whole: Rows = []
+    is_open = False
+    for number, line in rows:
+        if is_open:
+            whole[-1] = whole[-1][0], f"{whole[-1][1].rstrip()} {line}"
+        else:
+            whole.append((number, line))
+        so_far = whole[-1][1]
+        is_open = so_far.count('"') % 2 == 1 and f'{separator}"' in so_far and len(so_far) <= _LONGEST_LINE
+    return whole
 
 
 def _heading(line: str) -> tuple[str, ...]:
@@ -105,7 +173,7 @@ def _heading(line: str) -> tuple[str, ...]:
 
 def _column(heading: str) -> str:
     """Empty for one that we do not know."""
-    plain = folded(heading)
+    plain = folded(heading.replace("_", " "))
     return next((_COLUMN[each] for each in (plain, *in_english(plain)) if each in _COLUMN), "")
 
 
@@ -156,7 +224,7 @@ def _apart(fields: Sequence[str], is_stakeholder: IsStakeholder) -> list[Sequenc
 
 
 def _by_order(fields: Sequence[str], is_stakeholder: IsStakeholder) -> ListedPerson:
-    """Name or @mention, stakeholder group, role, region, organisation: all but the name may be left out. An e-mail
+    """Name or @mention, stakeholder group, role, region, organisation, until: all but the name may be left out. An e-mail
     address stands anywhere."""
     place = next((at for at, field in enumerate(fields) if "@" in field and _MAIL.search(field)), None)
     values, address = [*fields], ""

@@ -2,16 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
 from typing import Any
 
 from bot.addresses import AccountRef
-from bot.blocks import Paragraph
+from bot.blocks import Block, Buttons, Paragraph
 from bot.boundary import Form, Reply, UnreadReason, UserGroup
 from bot.commands import Named
 from bot.feature import Call, MembersChanged
-from bot.people import Role
+from bot.people import Role, higher
 from bot.place_events import RoleFollowed
 from bot.refusals import Refusal, Why, malformed
 from bot.text import Text
@@ -21,8 +21,9 @@ from commands.member.commands import STAKEHOLDER, Add
 from commands.member.doors import same_names
 from commands.member.views import members as views
 from storage import news
-from storage.groups import groups, people, seats
+from storage.groups import groups, people, seats, terms
 from storage.groups.seats import MemberSeat
+from storage.groups.terms import Position
 from storage.person import erased_accounts
 from storage.session import Session
 
@@ -31,6 +32,9 @@ def add(call: Call[Session], command: Add) -> Reply:
     if not command.vote and command.role.rank < Role.FACILITATOR.rank:
         raise malformed("vote", Text("Only a facilitator or coordinator can be without a vote."))
     role = command.who if isinstance(command.who, UserGroup) and command.who.mark else None
+    until = terms.wanted_end(command.until, command.role, call.reader.zone, call.at)
+    if role is not None and until is not None:
+        raise malformed("until", Text("Who is a member by a role has no term. Name the people instead."))
     if role is not None and command.stakeholder is None and (call.group.follows or not role.accounts):
         name = role.name.removeprefix("@") if command.role is Role.MEMBER else ""
         return Reply(tuple(map(Paragraph, call.emit(RoleFollowed(role, name, command.role)))))
@@ -42,6 +46,7 @@ def add(call: Call[Session], command: Add) -> Reply:
         command.affiliation,
         command.vote,
         role.mark if role else "",
+        until,
     )
     left_out: list[str] = []
     via, unsure = "", 0
@@ -53,21 +58,28 @@ def add(call: Call[Session], command: Add) -> Reply:
         for each in who:
             if (why := why_not_account(call, each.account, each.name)) is not None:
                 raise malformed("who", why)
-        if len(who) == 1 and (seat := seat_before(call, who[0])) is not None and has_all(seat, wish):
+        seat = seat_before(call, who[0]) if len(who) == 1 else None
+        if seat is not None and has_all(seat, wish) and not (until and is_changed(seat, wish)):
             raise Refusal(views.is_member(seat))
+    changes.must_have_room(call, coming((seat_before(call, each), wish) for each in who))
+    changed: dict[int, str] = {}
     added: dict[int, str] = {}
     known: dict[int, str] = {}
     for each in who:
         before = seat_before(call, each)
+        if until and before is not None and is_changed(before, wish):
+            update(call, before, wish)
+            changed[before.number] = before.name
         if before is None or not has_all(before, wish):
             number = give_seat(call, each, before, wish, via=via)
             added[number] = before.name if before else each.name
-        elif before.number not in added:  # Else it is the same person, with another account.
+        elif before.number not in added | changed:  # Else it is the same person, with another account.
             known[before.number] = before.name
-    call.emit(MembersChanged(tuple(added)))
+    call.emit(MembersChanged(tuple(added | changed)))
     if role is not None:  # Who comes into it later is a member, too.
         call.emit(RoleFollowed(role, stakeholder.name if stakeholder else "", command.role))
-    part = None if wish.role is Role.MEMBER else views.in_words(wish.role, votes=wish.votes)
+    is_usual = wish.role is Role.MEMBER and until is None
+    part = None if is_usual else views.with_term(views.in_words(wish.role, votes=wish.votes), until)
     reply = views.added(
         [*added.values()],
         [*known.values()],
@@ -75,6 +87,8 @@ def add(call: Call[Session], command: Add) -> Reply:
         left_out=left_out,
         unsure=unsure,
         role=part,
+        changed=[*changed.values()],
+        release=release_offer(call) if until else (),
     )
     return replace(reply, blocks=(*reply.blocks, *same_names(call, added)))
 
@@ -116,6 +130,46 @@ def has_all(seat: MemberSeat, wish: WantedSeat) -> bool:
     if seat.until is not None:
         return False
     return seat.stakeholder_id is not None or seat.pending or not seat.votes or wish.stakeholder is None
+
+
+def position_of(seat: MemberSeat, wish: WantedSeat) -> Position:
+    """What a list makes of a member. It takes no role away, and a term belongs to its role."""
+    role = higher(seat.role, wish.role)
+    if role is Role.OBSERVER:
+        return Position(role)
+    return Position(role, wish.until or (seat.term_until if role is seat.role else None), seat.votes)
+
+
+def is_changed(seat: MemberSeat, wish: WantedSeat) -> bool:
+    """Whether a member gets a higher role, another term, region or organisation."""
+    if seat.until is not None or seat.pending:
+        return False
+    is_same = position_of(seat, wish) == Position(seat.role, seat.term_until, seat.votes)
+    return not is_same or bool(changes.described(seat, wish.region, wish.affiliation))
+
+
+def update(call: Call[Session], seat: MemberSeat, wish: WantedSeat) -> None:
+    """Raises Refusal."""
+    if (new := position_of(seat, wish)) != Position(seat.role, seat.term_until, seat.votes):
+        changes.give_role(call, seat, new)
+    changes.describe(call, seat, changes.described(seat, wish.region, wish.affiliation))
+
+
+def coming(
+    named: Iterable[tuple[MemberSeat | None, WantedSeat]],
+) -> Iterator[tuple[MemberSeat | None, WantedSeat]]:
+    """Those who need a place. A member keeps their stakeholder group."""
+    for seat, wish in named:
+        if seat is None or not has_all(seat, wish):
+            yield seat, wish
+        elif is_changed(seat, wish):
+            yield seat, WantedSeat(None, position_of(seat, wish).role, votes=seat.votes)
+
+
+def release_offer(call: Call[Session]) -> tuple[Block, ...]:
+    """After new dates: one press lets go those whose term is over."""
+    over = terms.to_release(call.tx, call.group.id, call.at)
+    return (Paragraph(terms.ended(over)), Buttons((terms.release_button(call.group.id),))) if over else ()
 
 
 def give_seat(

@@ -2,19 +2,20 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from datetime import datetime, timedelta
 from typing import Any, Final
 
 from bot.feature import Call, MemberLeft
 from bot.frozen import frozen
-from bot.people import Arrival, Invitation, Role, Stage, higher
+from bot.people import Arrival, Invitation, Role, Stage
 from bot.record.chain import Canonical
 from commands.member.commands import Gone
 from storage import news, outbox
-from storage.groups import links, seats
+from storage.groups import links, places, seats, terms
 from storage.groups.groups import Stakeholder
 from storage.groups.seats import MemberSeat
+from storage.groups.terms import Position
 from storage.person import personal_data
 from storage.person.erasure import erase
 from storage.record import append
@@ -34,6 +35,8 @@ class WantedSeat:
     votes: bool = True
     held_by: str = ""
     """The role or user group by which they shall have it."""
+    until: datetime | None = None
+    """The last day of their term."""
 
 
 def add_entry(
@@ -84,13 +87,13 @@ def add_seat(
         call.tx, call.group.id, person_id, number, name, wish.role, call.at, votes=wish.votes,
         stakeholder_id=stakeholder.id if stakeholder else None, added_by=by.number if by else 0, pending=pending,
         held_by=wish.held_by, moved_at=moved_at, arrival=arrival.value, namesake=namesake,
-        invitation=invitation.value, **described,
+        invitation=invitation.value, term_until=wish.until, terms=int(bool(wish.until)), **described,
     )  # fmt: skip
     if arrival is Arrival.INVITED:
         seats.note_namesakes(call.tx, call.group.id, name, number, call.at)
     facts: dict[str, Canonical] = {
         "stakeholder": stakeholder.name if stakeholder else "",
-        "role": wish.role.value,
+        **Position(wish.role, wish.until).facts,
         "state": _state(pending),
     }
     facts |= {} if wish.votes else {"votes": "no"}
@@ -139,7 +142,9 @@ def answer(call: Call[Session], seat: MemberSeat, *, agreed: bool) -> None:
     """To what they asked for."""
     new: dict[str, Any] = {"asked_role": "", "asked_id": None, "answered_at": call.at}
     if agreed:
-        new |= {"role": higher(seat.role, Role(seat.asked_role)).value, "stakeholder_id": seat.asked_id}
+        new["stakeholder_id"] = seat.asked_id
+    if agreed and Role(seat.asked_role).rank > seat.role.rank:
+        terms.give(call.tx, seat, Position(Role(seat.asked_role)), call.at)
     if agreed and seat.stakeholder_id not in (None, seat.asked_id):
         new["moved_at"] = call.at
     seats.change(call.tx, seat.id, **new)
@@ -156,19 +161,33 @@ def move(
     )
 
 
-def give_role(
-    call: Call[Session], seat: MemberSeat, role: Role, *, pending: bool, votes: bool = True
-) -> None:
-    """Staff, who do not vote, speak for no stakeholder group."""
-    new: dict[str, Any] = {} if votes else {"stakeholder_id": None, "asked_role": "", "asked_id": None}
+def give_role(call: Call[Session], seat: MemberSeat, wanted: Position) -> None:
+    """Another role, or another term. Staff, who do not vote, speak for no stakeholder group. Raises Refusal."""
+    terms.guard(call, seat, wanted)
+    new: dict[str, Any] = {} if wanted.votes else {"stakeholder_id": None, "asked_role": "", "asked_id": None}
     if seat.person_id != call.person.id:
         new["answered_at"] = call.at
         news.note(call.tx, seat.person_id, call.at)
-    seats.change(call.tx, seat.id, role=role.value, votes=votes, pending=pending, **new)
-    facts: dict[str, Canonical] = {"role": role.value, "state": _state(pending)}
-    if votes is not seat.votes:
-        facts["votes"] = "yes" if votes else "no"
+    if new:
+        seats.change(call.tx, seat.id, **new)
+    terms.give(call.tx, seat, wanted, call.at)
+    facts: dict[str, Canonical] = {**wanted.facts, "state": _state(seat.pending)}
+    if wanted.votes is not seat.votes:
+        facts["votes"] = "yes" if wanted.votes else "no"
     add_entry(call, "member.role", seat.number, facts)
+
+
+def must_have_room(call: Call[Session], coming: Iterable[tuple[MemberSeat | None, WantedSeat]]) -> None:
+    """Raises Refusal where a stakeholder group has too few places for these people, each with the seat that they have
+    or had. Coordinators can fill a place before the term of its holder has ended."""
+    at = call.at + terms.SOON if call.coordinates else call.at
+    voting = []
+    for before, wish in coming:
+        seat = before if before is not None and before.until is None else None
+        if wish.votes and wish.role is not Role.OBSERVER:
+            own = seat.stakeholder_id if seat else None
+            voting.append((seat, wish.stakeholder.id if wish.stakeholder else own))
+    places.must_have_room(call.tx, call.group.id, at, voting)
 
 
 def described(seat: MemberSeat, region: str, affiliation: str) -> dict[str, str]:
@@ -185,7 +204,8 @@ def describe(call: Call[Session], seat: MemberSeat, new: Mapping[str, str]) -> N
 
 def end(call: Call[Session], seat: MemberSeat, reason: str = "", *, until_gone: timedelta = _NOW) -> int:
     """They leave, or a coordinator removes them. Other features hear of it after `until_gone`, and pass on their
-    actions and turns. Returns the number of the entry."""
+    actions and turns. Returns the number of the entry. Raises Refusal."""
+    terms.guard(call, seat)
     removed = seat.person_id != call.person.id
     seats.end(call.tx, seat.id, call.at, removed=removed)
     kind = "member.removed" if removed else "member.left"

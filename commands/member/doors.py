@@ -16,7 +16,7 @@ from bot.commands import Need
 from bot.daily import MAILED
 from bot.feature import Call, MemberLeft, MembersChanged, SeatGiven
 from bot.parse.spec import spec_of
-from bot.people import Arrival, JoinPolicy, Stage
+from bot.people import Arrival, JoinPolicy, Role, Stage
 from bot.refusals import Refusal, not_allowed
 from bot.rights import can_use
 from bot.text import Text, listing
@@ -26,7 +26,7 @@ from commands.member.lookup import seat_of
 from commands.member.views import doors as views
 from commands.member.views import members as member_views
 from storage import news
-from storage.groups import groups, links, people, seats
+from storage.groups import groups, links, people, places, seats, terms
 from storage.groups.groups import Membership
 from storage.groups.seats import MemberSeat
 from storage.person import erased_accounts
@@ -119,6 +119,8 @@ def confirm(call: Call[Session], command: Confirm) -> Reply:
     if seat.asked_id not in offered and not command.decline:
         gone = seat.asked_stakeholder
         raise Refusal(Text("The stakeholder group “{name}” no longer exists.", name=gone))
+    if not command.decline and seat.asked_role != Role.OBSERVER:
+        places.must_have_room(call.tx, call.group.id, call.at + terms.SOON, [(seat, seat.asked_id)])
     changes.answer(call, seat, agreed=not command.decline)
     call.emit(MembersChanged((seat.number,)))
     news.note(call.tx, seat.person_id, call.at)
@@ -126,11 +128,18 @@ def confirm(call: Call[Session], command: Confirm) -> Reply:
 
 
 def _let_in(call: Call[Session], seat: MemberSeat) -> Reply:
+    _must_have_room(call, [seat])
     changes.confirm(call, seat, Arrival.LET_IN)
     call.emit(MembersChanged((seat.number,)))
     joining.let_in(call, links.accounts(call.tx, seat.person_id))
     news.note(call.tx, seat.person_id, call.at, urgent=True)  # They wait.
     return views.let_in(seat)
+
+
+def _must_have_room(call: Call[Session], coming: Iterable[MemberSeat]) -> None:
+    changes.must_have_room(
+        call, ((seat, changes.WantedSeat(None, seat.role, votes=seat.votes)) for seat in coming)
+    )
 
 
 def _decline(call: Call[Session], seat: MemberSeat) -> Reply:
@@ -145,6 +154,7 @@ def _give_seat(call: Call[Session], seat: MemberSeat) -> Reply:
     listed = listed_as(call, seat)
     if listed is None:
         raise Refusal(Text("Nobody on your list is called {name}.", name=seat.name))
+    terms.guard(call, seat)
     seats.end(call.tx, seat.id, call.at)
     changes.claim_seat(call, listed, seat.person_id, seat.number)
     call.emit(SeatGiven(seat.number, listed.number))
@@ -166,6 +176,7 @@ def admit(call: Call[Session], command: Admit) -> Reply:
     before, waits on."""
     waiting = [seat for seat in seats.waiting(call.tx, call.group.id) if seat.pending]
     coming = [seat for seat in waiting if _is_guarded(call, seat)]
+    _must_have_room(call, coming)
     for seat in coming:
         changes.confirm(call, seat, Arrival.JOINED)
         news.note(call.tx, seat.person_id, call.at)

@@ -4,17 +4,19 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
+from functools import reduce
 
 from bot.blocks import Block, Button, Buttons, Heading, Paragraph, Small, Style, Table, button
 from bot.boundary import Reply
 from bot.frozen import frozen
 from bot.offers import EDIT, NO, VOTE, YES
 from bot.people import Group, Invitation, Role
-from bot.text import Bold, Day, Plural, Text, Usual, Words, verbatim
+from bot.text import Arg, Bold, Day, Plural, Text, Usual, Words, verbatim
 from bot.text.phrases import lines
 from bot.text.seat_words import capital, role_words, stakeholder_words
 from commands.member.changes import WantedSeat
 from commands.member.views.members import some
+from storage.groups import terms
 from storage.groups.seats import MemberSeat
 from storage.polls.polls import Poll
 
@@ -41,6 +43,7 @@ class Invited:
 def preview(
     group: Group,
     invited: Sequence[Invited],
+    changed: Sequence[Invited],
     known: Sequence[str],
     faults: Sequence[Words],
     draft: str,
@@ -48,28 +51,37 @@ def preview(
     as_table: bool,
     forming: bool,
 ) -> Reply:
-    """`known`: they are members already. `as_table`: a page has room for everything."""
+    """`changed`: members, as they will be. `known`: members who stay as they are. `as_table`: a page has room for everything."""
     title = Plural(
         "Invite {n} person to {group}?", "Invite {n} people to {group}?", n=len(invited), group=group.name
     )
-    blocks: list[Block] = [Heading(title)]
+    is_sent = any(each.address for each in invited)
+    blocks: list[Block] = [Heading(title if is_sent else Text("Save this list?"))]
     told = [*faults[:FAULTS]]
     if more := len(faults) - len(told):
         told.append(Plural("{n} more line does not fit.", "{n} more lines do not fit.", n=more))
     if as_table:  # What is wrong stands first.
-        blocks += [*map(Paragraph, told), _table(invited)]
-    else:
+        blocks += [*map(Paragraph, told), *((_table(invited),) if invited else ())]
+    elif invited or told:
         blocks.append(Paragraph(lines(*_by_stakeholder(invited), *told)))
+    if changed:
+        names = some([_described(each) for each in changed])
+        blocks.append(Paragraph(Text("{label} {names}", label=Bold(Text("These change:")), names=names)))
     if known:
         blocks.append(Paragraph(Text("{label} {names}", label=Text("Already members:"), names=some(known))))
-    send = Button(Text("Send invitations"), YES, (("draft", draft), ("send", "yes")), Style.PRIMARY)
+    send = Button(
+        Text("Send invitations") if is_sent else Text("Save"),
+        YES,
+        (("draft", draft), ("send", "yes")),
+        Style.PRIMARY,
+    )
     blocks.append(Buttons((send, Button(Text("Change list"), EDIT, (("draft", draft),)))))
     when = (
         Text("They can vote on the first question at once.")
         if forming
         else Text("They can vote from the next question on.")
     )
-    return Reply((*blocks, Small(when)))
+    return Reply((*blocks, Small(when)) if invited else tuple(blocks))
 
 
 def _by_stakeholder(invited: Sequence[Invited]) -> list[Words]:
@@ -77,30 +89,51 @@ def _by_stakeholder(invited: Sequence[Invited]) -> list[Words]:
     for each in invited:
         stakeholder = each.wish.stakeholder
         label = stakeholder_words(capital(stakeholder.name)) if stakeholder else Text("No stakeholder group")
-        named: Words = verbatim(each.name)
-        if each.wish.role is not Role.MEMBER:  # Powers stand out.
-            named = Text("{name} ({note})", name=each.name, note=Bold(role_words(each.wish.role)))
-        together.setdefault(label, []).append(named)
+        together.setdefault(label, []).append(_described(each))
     return [Text("{label} {names}", label=Bold(Text("{label}:", label=label)), names=some(names))
             for label, names in together.items()]  # fmt: skip
 
 
+def _described(each: Invited) -> Words:
+    """Powers stand out."""
+    wish, notes = each.wish, list[Arg]()
+    if wish.role is not Role.MEMBER:
+        notes.append(Bold(role_words(wish.role)))
+    notes += filter(None, (wish.affiliation, wish.region))
+    if wish.until is not None:
+        notes.append(Text("until {day}", day=terms.day(wish.until)))
+    if not notes:
+        return verbatim(each.name)
+    return Text("{name} ({note})", name=each.name, note=reduce(_after_comma, notes))
+
+
+def _after_comma(before: Arg, note: Arg) -> Arg:
+    return Text("{names}, {name}", names=before, name=note)
+
+
 def _table(invited: Sequence[Invited]) -> Table:
-    head = (Text("Name"), Text("E-mail address"), Text("Stakeholder group"), Text("Role"))
-    return Table(
-        head,
-        tuple(
-            (
-                verbatim(each.name),
-                verbatim(each.address),
-                stakeholder_words(each.wish.stakeholder.name if each.wish.stakeholder else ""),
-                role_words(each.wish.role)
-                if each.wish.role is Role.MEMBER
-                else Text("{role}", role=Bold(role_words(each.wish.role))),
-            )
-            for each in invited
-        ),
-    )
+    """Organisations and terms have a column only where the list has some."""
+    wishes = [each.wish for each in invited]
+    columns: dict[Words, list[Words]] = {
+        Text("Name"): [verbatim(each.name) for each in invited],
+        Text("E-mail address"): [verbatim(each.address) for each in invited],
+        Text("Stakeholder group"): [
+            stakeholder_words(each.stakeholder.name if each.stakeholder else "") for each in wishes
+        ],
+        Text("Role"): [
+            role_words(each.role)
+            if each.role is Role.MEMBER
+            else Text("{role}", role=Bold(role_words(each.role)))
+            for each in wishes
+        ],
+    }
+    if any(each.affiliation for each in wishes):
+        columns[Text("Organisation")] = [verbatim(each.affiliation) for each in wishes]
+    if any(each.until for each in wishes):
+        columns[Text("Until")] = [
+            Text("{day}", day=terms.day(each.until) if each.until else "") for each in wishes
+        ]
+    return Table(tuple(columns), tuple(zip(*columns.values(), strict=True)))
 
 
 def sent(

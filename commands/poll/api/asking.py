@@ -34,12 +34,12 @@ from commands.poll.rules.terms import Counting, Rules, read_rules
 from commands.poll.rules.thresholds import Threshold
 from commands.poll.rules.turnout import Needed
 from commands.poll.rules.verdict import Case
-from commands.poll.values import ConsequenceDue
+from commands.poll.values import ChangeKind, ConsequenceDue, State
 from commands.poll.views import card, words
 from commands.poll.views.rule import abstaining, threshold_words, turnout_words, what_decides
 from commands.poll.voting.turnout import needed_in
 from storage.polls import ballots, charters, polls
-from storage.polls.polls import Poll
+from storage.polls.polls import Poll, PollBase
 from storage.session import Session
 
 __all__ = [
@@ -61,6 +61,7 @@ __all__ = [
     "terms_of",
     "threshold_text",
     "turnout_words",
+    "was_undone",
 ]
 
 
@@ -81,18 +82,21 @@ def open_binding_poll(
     ranking: Sequence[str] = (),
     places: int = 1,
     lasts: timedelta | None = None,
-    secret: bool = False,
+    about_people: bool = False,
     needs_half: bool = False,
 ) -> Poll:
     """Opens a poll with a consequence, in the name of `call.seat`. When it is over, `ConsequenceDue` is told, with the
     poll that has this `purpose` and `subject`. Raises Refusal, before it writes.
 
     People answer yes or no, or rank the answers of `ranking` for so many `places`. Nobody can edit it or close it
-    early. It `lasts` a week, and never less than the rules ask. It is `secret` only where the rules allow that.
+    early. It `lasts` a week, and never less than the rules ask. A question `about_people` is a vote
+    that nobody can block, and is secret where the rules allow that.
     """
     terms = bounds_of(call.tx, call.group.id, kind, []).terms
     can_hide = terms.visibility in ("", "secret") and not terms.cap and (ranking or not terms.group_threshold)
-    ask = Open(question=question, text=text, kind=kind, secret=secret and bool(can_hide))
+    ask = Open(question=question, text=text, kind=kind, secret=about_people and bool(can_hide))
+    if about_people:
+        ask = replace(ask, method=Method.VOTE)
     if lasts is not None:
         ask = replace(ask, closes=call.at + max(lasts, terms.minimum or lasts))
     if ranking:
@@ -112,6 +116,12 @@ def open_binding_poll(
         "rules": json.dumps(rules.to_json()),
     }
     return open_for(call, replace(ready, poll=ready.poll.model_copy(update=values)))
+
+
+def was_undone(tx: Session, poll: PollBase) -> bool:
+    """Whether it was taken back before anybody voted."""
+    changes = polls.changes(tx, poll.id)
+    return poll.state == State.WITHDRAWN and bool(changes) and changes[-1].kind == ChangeKind.UNDONE
 
 
 @frozen

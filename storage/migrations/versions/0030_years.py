@@ -14,6 +14,7 @@ down_revision = "0029"
 def upgrade() -> None:
     check_ins()
     consequences_of_polls()
+    terms_and_places()
 
 
 def check_ins() -> None:
@@ -39,3 +40,9 @@ def consequences_of_polls() -> None:
     op.drop_index("ix_poll_charter_subject", "poll_charter")
     op.drop_column("poll_charter", "purpose")
     op.drop_column("poll_charter", "subject")
+
+
+def terms_and_places() -> None:
+    op.add_column("seat", sa.Column("term_until", UtcDateTime(), nullable=True))
+    op.add_column("seat", sa.Column("terms", sa.Integer(), server_default=sa.text("0"), nullable=False))
+    op.add_column("stakeholder", sa.Column("places", sa.String(), server_default="", nullable=False))
