@@ -224,8 +224,8 @@ def _apart(fields: Sequence[str], is_stakeholder: IsStakeholder) -> list[Sequenc
 
 
 def _by_order(fields: Sequence[str], is_stakeholder: IsStakeholder) -> ListedPerson:
-    """Name or @mention, stakeholder group, role, region, organisation, until: all but the name may be left out. An e-mail
-    address stands anywhere."""
+    """Name or @mention, stakeholder group, role, region, organisation, until: all but the name may be left out. An
+    e-mail address stands anywhere."""
     place = next((at for at, field in enumerate(fields) if "@" in field and _MAIL.search(field)), None)
     values, address = [*fields], ""
     if place is not None:

@@ -51,7 +51,8 @@ def preview(
     as_table: bool,
     forming: bool,
 ) -> Reply:
-    """`changed`: members, as they will be. `known`: members who stay as they are. `as_table`: a page has room for everything."""
+    """`changed`: members, as they will be. `known`: members who stay as they are. `as_table`: a
+    page has room for everything."""
     title = Plural(
         "Invite {n} person to {group}?", "Invite {n} people to {group}?", n=len(invited), group=group.name
     )
