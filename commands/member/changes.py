@@ -89,6 +89,8 @@ def add_seat(
         held_by=wish.held_by, moved_at=moved_at, arrival=arrival.value, namesake=namesake,
         invitation=invitation.value, term_until=wish.until, terms=int(bool(wish.until)), **described,
     )  # fmt: skip
+    if wish.until is not None:
+        terms.watch(call.tx, call.group.id, wish.until, call.at)
     if arrival is Arrival.INVITED:
         seats.note_namesakes(call.tx, call.group.id, name, number, call.at)
     facts: dict[str, Canonical] = {

@@ -21,7 +21,7 @@ from storage import news, notices, record
 from storage.groups import seats, terms
 from storage.groups.seats import MemberSeat
 from storage.groups.terms import Position
-from storage.polls import consequences
+from storage.polls import consequences, elections
 from storage.session import Session
 
 PURPOSE = "coordinator"
@@ -47,6 +47,7 @@ def ask(call: Call[Session], seat: MemberSeat, follower: MemberSeat) -> Reply:
         raise malformed("by", Text("{name} does not take part now. Name somebody else.", name=follower.name))
     subject = f"{group.id}/{seat.number}/{follower.number}"
     _must_not_insist(call, subject)
+    asking.must_have_poll_left(call)
     text = Text("Shall {name} coordinate instead of {other}?", name=follower.name, other=seat.name)
     voters = sum(
         each.is_present and each.votes and each.role is not Role.OBSERVER
@@ -119,6 +120,7 @@ def carry_out(call: Call[Session], event: asking.ConsequenceDue) -> None:
     if follower.role is not Role.COORDINATOR:
         changed.append((follower, Position(Role.COORDINATOR, rest, follower.votes)))
     for each, new in changed:
+        elections.settle_place(tx, group_id, each.number)
         terms.give(tx, each, new, call.at, is_elected=True)
         facts = {"participant": each.number, "poll": poll.short, **new.facts}
         seq = record.append(

@@ -5,7 +5,7 @@ from __future__ import annotations
 from bot.feature import Call
 from bot.people import Role
 from bot.refusals import Refusal, not_allowed
-from bot.text import Bold, Text, When, phrases
+from bot.text import At, Bold, Text, When, phrases
 from commands.objection import nameless, views
 from commands.objection.commands import LIVE, Kind, State
 from commands.poll.api import voting
@@ -13,7 +13,7 @@ from commands.poll.api.voting import guests
 from storage.groups import seats
 from storage.polls import objections, pending_outcomes, polls
 from storage.polls.objections import Objection
-from storage.polls.polls import Poll, is_letter
+from storage.polls.polls import NAMES, Poll, is_letter
 from storage.session import Session
 
 
@@ -29,6 +29,8 @@ def may_raise(call: Call[Session], poll: Poll, kind: Kind) -> None:
 
 def may_comment_on(call: Call[Session], poll: Poll) -> None:
     """Also while somebody has to declare the outcome, which waits for the answer. Letters are signed or not."""
+    if poll.method == NAMES:
+        raise Refusal(Text("People can stand until {closes}. Then members vote.", closes=At(poll.closes_at)))
     if is_letter(poll.method):
         raise Refusal(Text("Nobody comments on a letter: everybody can sign it."))
     if pending_outcomes.of(call.tx, poll.id) is None:

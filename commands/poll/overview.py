@@ -61,9 +61,13 @@ def to_vote_on(context: ReportContext[Session]) -> Iterable[Item]:
     """A member reads of those alone on which they can still vote."""
     member = None if context.coordinates else context.person
     for poll in reversed(polls.listed(context.tx, context.group.id, State.OPEN.value, member, MOST)):
-        is_done = poll.asks_everybody or (member is not None and (poll.place is None or poll.voted))
+        is_done = (poll.asks_everybody and poll.method != Method.NAMES) or (
+            member is not None and (poll.place is None or poll.voted)
+        )
         if poll.closes_at > context.at and not is_done:  # Else it is about to be counted.
             text = Text("Closes {closes}.", closes=When(poll.closes_at))
+            if poll.method == Method.NAMES:
+                text = Text("Stand by {closes}.", closes=When(poll.closes_at))
             about = "" if poll.method == Method.AVAILABILITY or poll.is_check_in else poll.short
             yield Item(poll.closes_at, text, title=poll.question, card=(CARD, poll.key), about=about)
 

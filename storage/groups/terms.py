@@ -16,13 +16,16 @@ from bot.people import Group, Person, Role, Stage
 from bot.record.chain import Canonical
 from bot.refusals import malformed, not_allowed
 from bot.text import Day, Plural, Text, Words
+from storage import outbox
 from storage.db.transaction import Transaction
-from storage.groups import marks, presence, seats
+from storage.groups import marks, page, presence, seats
 from storage.groups.seats import MemberSeat
 from storage.groups.tables import COORDINATES, SEAT, in_own_groups, is_sitting
 
 SOON: Final = timedelta(days=90)
 """A term that ends within this time is up for election, and a new date for it begins the next term."""
+ENDS: Final = "member terms"
+"""A timer of a group: terms have ended."""
 
 _holder = SEAT.alias("holder")
 COORDINATED = in_own_groups(_holder, COORDINATES, is_sitting(_holder), _holder.c.term_until.is_not(None))
@@ -126,6 +129,15 @@ def give(tx: Transaction, seat: MemberSeat, new: Position, at: datetime, *, is_e
         is_renewed = seat.term_until <= at + SOON and new.until > seat.term_until + SOON
         terms = terms if is_renewed else seat.terms
     seats.change(tx, seat.id, role=new.role.value, votes=new.votes, term_until=new.until, terms=terms)
+    if seat.term_until or new.until:
+        watch(tx, seat.group_id, new.until, at)
+
+
+def watch(tx: Transaction, group_id: int, until: datetime | None, at: datetime) -> None:
+    """A term is new or has changed. The pinned card and the coordinators tell when it is over."""
+    page.refresh(tx, group_id)
+    if until is not None and until > at:
+        outbox.add_timer(tx, ENDS, str(group_id), until + timedelta(minutes=1))
 
 
 def carry_over(tx: Transaction, ended: MemberSeat, kept: MemberSeat) -> None:

@@ -6,7 +6,9 @@ import sqlalchemy as sa
 
 from storage.db.prepared import Statement
 from storage.db.query import row, rows
+from storage.db.transaction import Transaction
 from storage.groups.tables import in_own_groups, is_in_own_group
+from storage.polls import ties
 from storage.polls.polls import POLL, PollBase
 
 _POLLS = sa.select(*(POLL.c[name] for name in PollBase.model_fields))
@@ -35,3 +37,9 @@ def last_about(purpose: str, subject: str) -> Statement:
 def failed_since(person_id: int, since: datetime) -> Statement:
     """Polls whose consequence could not be carried out, in all groups of the person."""
     return _POLLS.where(is_in_own_group(POLL, person_id), POLL.c.failed_at > since).order_by(POLL.c.failed_at)
+
+
+def waits_for_draw(tx: Transaction, poll: PollBase) -> bool:
+    """Whether it ended in a tie that is not broken yet."""
+    tie = ties.of(tx, poll.id)
+    return tie is not None and not tie.taken

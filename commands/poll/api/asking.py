@@ -4,10 +4,12 @@ names to strings and whole numbers (`Ruled`)."""
 from __future__ import annotations
 
 import json
-from collections.abc import Sequence
+import re
+from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from datetime import date, datetime, timedelta
 from fractions import Fraction
+from string import ascii_uppercase
 from types import MappingProxyType
 from typing import Final
 
@@ -25,19 +27,22 @@ from commands.poll.asking.validate import draft
 from commands.poll.commands import Call as CallForConsensus
 from commands.poll.commands import Open
 from commands.poll.details import details_of
+from commands.poll.managing import must_be_open
 from commands.poll.results.outcome import outcome_of
 from commands.poll.rules import tightening
-from commands.poll.rules.methods import Method, Secrecy
+from commands.poll.rules.methods import Form, Method, Secrecy
+from commands.poll.rules.options import BadOptions, check_options
 from commands.poll.rules.scores import LEVELS, marks_of
 from commands.poll.rules.slots import is_day, moment, stamp_of
 from commands.poll.rules.terms import Counting, Rules, read_rules
 from commands.poll.rules.thresholds import Threshold
 from commands.poll.rules.turnout import Needed
 from commands.poll.rules.verdict import Case
-from commands.poll.values import ChangeKind, ConsequenceDue, State
+from commands.poll.values import CARD, ChangeKind, ConsequenceDue, State
 from commands.poll.views import card, words
 from commands.poll.views.rule import abstaining, threshold_words, turnout_words, what_decides
 from commands.poll.voting.turnout import needed_in
+from storage import outbox
 from storage.polls import ballots, charters, polls
 from storage.polls.polls import Poll, PollBase
 from storage.session import Session
@@ -46,6 +51,8 @@ __all__ = [
     "MOST_RANKED",
     "ConsequenceDue",
     "Needed",
+    "as_answers",
+    "ask_for_names",
     "call_agreed",
     "can_be_secret",
     "canonical",
@@ -55,8 +62,11 @@ __all__ = [
     "lacks",
     "loosened",
     "method_text",
+    "must_be_open",
+    "must_have_poll_left",
     "needed_in",
     "open_binding_poll",
+    "refresh_card",
     "source_of",
     "terms_of",
     "threshold_text",
@@ -81,6 +91,7 @@ def open_binding_poll(
     kind: str = "",
     ranking: Sequence[str] = (),
     places: int = 1,
+    limits: Iterable[tuple[Sequence[int], int]] = (),
     lasts: timedelta | None = None,
     about_people: bool = False,
     needs_half: bool = False,
@@ -88,7 +99,10 @@ def open_binding_poll(
     """Opens a poll with a consequence, in the name of `call.seat`. When it is over, `ConsequenceDue` is told, with the
     poll that has this `purpose` and `subject`. Raises Refusal, before it writes.
 
-    People answer yes or no, or rank the answers of `ranking` for so many `places`. Nobody can edit it or close it
+    People answer yes or no, or rank the answers of `ranking` for so many `places`. Each of the `limits` has answers,
+    by index, and how many of them win at most before all others have their turn.
+
+    Nobody can edit it or close it
     early. It `lasts` a week, and never less than the rules ask. A question `about_people` is a vote
     that nobody can block, and is secret where the rules allow that.
     """
@@ -107,6 +121,8 @@ def open_binding_poll(
         ask = replace(ask, options=tuple(ranking), method=Method.RANKED, rule=counting, seats=places)
     ready = draft(call, ask, decides=True)
     rules = read_rules(ready.poll.rules)
+    written = (f"{'+'.join(str(each + 1) for each in answers)}:{most}" for answers, most in limits)
+    rules = replace(rules, limits=" ".join(written))
     if needs_half:
         rules = replace(rules, quorum=max(rules.quorum, Fraction(1, 2)))
     values = {
@@ -116,6 +132,29 @@ def open_binding_poll(
         "rules": json.dumps(rules.to_json()),
     }
     return open_for(call, replace(ready, poll=ready.poll.model_copy(update=values)))
+
+
+def ask_for_names(
+    call: Call[Session], question: str, closes: datetime, *, purpose: str, subject: str
+) -> Poll:
+    """Opens a call in which people stand, and nobody votes. `ConsequenceDue` is told of its end. Raises Refusal."""
+    ready = draft(call, Open(question=question, method=Method.NAMES, closes=closes), decides=True)
+    poll = ready.poll.model_copy(update={"purpose": purpose, "subject": subject, "binding": False})
+    return open_for(call, replace(ready, poll=poll))
+
+
+def as_answers(names: Sequence[str]) -> list[str]:
+    """People choose their names. Where one could be taken for a number, a ranking or another name, all get a letter."""
+    try:
+        check_options(names, Form.RANKING)
+    except BadOptions:
+        plain = (re.sub("[|>=]", " ", name).strip() for name in names)
+        return [f"{name} ({letter})" for name, letter in zip(plain, ascii_uppercase, strict=False)]
+    return [*names]
+
+
+def refresh_card(tx: Session, poll: PollBase) -> None:
+    outbox.refresh_cards(tx, CARD, poll.key)
 
 
 def was_undone(tx: Session, poll: PollBase) -> bool:

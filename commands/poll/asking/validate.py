@@ -10,6 +10,7 @@ from datetime import datetime, timedelta
 from fractions import Fraction
 from typing import Any
 
+from bot.blocks import button
 from bot.charters import Terms
 from bot.feature import Call
 from bot.frozen import frozen
@@ -53,6 +54,9 @@ class Draft:
 def draft(call: Call[Session], command: Open, *, decides: bool = False) -> Draft:
     """Raises Refusal with everything that is wrong with what was asked. `decides`: it has a
     consequence. So it binds, votes alone decide it, and its feature says how a ranking is counted."""
+    if command.method is Method.NAMES and not decides:
+        elect = button(Text("New election"), "member elect", call.group.id)
+        raise Refusal(Text("To ask who stands, begin an election."), buttons=(elect,))
     faults: list[Fault] = []
     command = _simplified(call, command, faults)
     bounds = charter_limits.bounds_of(call.tx, call.group.id, command.kind, faults)

@@ -62,9 +62,17 @@ def read_blt(text: str) -> Election:
     return Election(names or tuple(range(1, options + 1)), ballots, seats, frozenset(withdrawn), title)
 
 
-def write_blt(options: Sequence[str], seats: int, title: str, votes: Iterable[tuple[str, int, Tiers]]) -> str:
+def write_blt(
+    options: Sequence[str],
+    seats: int,
+    title: str,
+    votes: Iterable[tuple[str, int, Tiers]],
+    withdrawn: frozenset[int] = frozenset(),
+) -> str:
     """What `read_blt` reads. `votes` are (name, how often, ranking); a name stands in parentheses."""
     lines = [f"{len(options)} {seats}"]
+    if withdrawn:
+        lines.append(" ".join(f"-{option + 1}" for option in sorted(withdrawn)))
     for name, weight, tiers in votes:
         identifier = f"({name.translate(_MARKS)}) " if name else ""
         ranks = "".join(f"{'='.join(str(option + 1) for option in tier)} " for tier in tiers)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Iterable
 from dataclasses import replace
 from datetime import timedelta
@@ -18,31 +19,47 @@ from commands.poll.managing import add_entry
 from commands.poll.results import result_json
 from commands.poll.results.outcome import failure_of
 from commands.poll.rules.options import place
+from commands.poll.rules.terms import read_rules
 from commands.poll.values import ConsequenceDue
 from commands.poll.views.words import button
 from storage import news
 from storage.groups import groups, people, seats
-from storage.polls import consequences, polls, ties
-from storage.polls.polls import PollBase
+from storage.polls import consequences, elections, polls
+from storage.polls.polls import Poll, PollBase
 from storage.session import Session
 
 TOLD_FOR = timedelta(days=14)
 """How long a failure stands in the inbox."""
 
 
+def without_withdrawn(call: Call[Session], poll: Poll) -> Poll:
+    """Before an election is counted: who has withdrawn or left is taken out of all rankings. If that is everybody, the
+    count elects nobody anyway."""
+    out = [each.option for each in elections.of_poll(call.tx, poll) if each.option and not each.stands]
+    if not 0 < len(out) < len(poll.options):
+        return poll
+    rules = replace(read_rules(poll.rules), withdrawn=" ".join(map(str, sorted(out)))).to_json()
+    polls.change(call.tx, poll.id, rules=json.dumps(rules))
+    add_entry(call, poll, "poll.narrowed", None, {"rules": rules})
+    return poll.model_copy(update={"rules": json.dumps(rules)})
+
+
 def carry_out(call: Call[Session], poll_key: str, ending: Ending) -> None:
     """For a poll that has just ended. A tie waits for its draw."""
     tx, poll = call.tx, polls.find_anywhere(call.tx, poll_key)
     assert poll is not None, "a poll is never deleted"
-    if (tie := ties.of(tx, poll.id)) is not None and not tie.taken:
+    if consequences.waits_for_draw(tx, poll):
         for seat in seats.facilitators(tx, poll.group_id):
             news.note(tx, seat.person_id, call.at)
         return
-    won = result_json.read(poll.result).winners if ending is Ending.PASSED and poll.options else ()
+    order, won = list[int](), 0
+    if ending is Ending.PASSED and poll.options:
+        verdict = result_json.read(poll.result).verdict
+        order, won = [place(pick) - 1 for pick, _ in verdict.answers], verdict.winners
     asker = seats.last_of(tx, poll.group_id, poll.opener)
     there = replace(call, group_or_none=people.group_of(tx, poll.group_id), seat_or_none=asker)
     try:
-        there.emit(ConsequenceDue(poll, ending, tuple(place(pick) - 1 for pick in won)))
+        there.emit(ConsequenceDue(poll, ending, tuple(order[:won]), tuple(order[won:])))
     except Refusal as refusal:
         failure = pack_reply(Reply((Paragraph(refusal.text), Buttons(refusal.buttons))))
         polls.change(tx, poll.id, failure=failure, failed_at=call.at)

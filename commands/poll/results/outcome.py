@@ -19,7 +19,8 @@ from commands.poll.rules.results import Result
 from commands.poll.rules.secrecy import without_small_numbers
 from commands.poll.values import Outcome, State, Visibility, is_over
 from commands.poll.views import declared, result, wholes
-from storage.polls import comments, contests, over, polls, signatures
+from commands.poll.views import elections as election_views
+from storage.polls import comments, contests, elections, over, polls, signatures
 from storage.polls.contests import Step
 from storage.polls.decisions import Decision, DecisionState
 from storage.polls.over import Over
@@ -71,6 +72,8 @@ def _before_replacement(tx: Session, row: Over, *, public: bool) -> Outcome:
     counted = visible_result(poll, result_json.read(poll.result), public=public) if poll.result else None
     if poll.state == State.WITHDRAWN:
         outcome = declared.cancelled(polls.changes(tx, poll.id) or polls.changes(tx, poll.part_of or 0))
+    elif poll.method == Method.NAMES:
+        outcome = election_views.of_call(elections.of_poll(tx, poll))
     elif poll.method == Method.SIGNATURES:
         outcome = result.signed(signatures.signed(tx, poll.id))
     elif counted is None:
@@ -87,6 +90,10 @@ def _before_replacement(tx: Session, row: Over, *, public: bool) -> Outcome:
         outcome = _as_declared(tx, decision)
     else:
         outcome = result.by_votes(poll, counted)
+    if poll.purpose == elections.VOTE:
+        outcome = election_views.of_vote(
+            outcome, elections.by_key(tx, poll.subject), elections.of_poll(tx, poll)
+        )
     return replace(outcome, result=counted, decision=decision.short if decision else "")
 
 

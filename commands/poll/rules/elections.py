@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterable, Sequence
 
 from bot.frozen import frozen
@@ -40,15 +41,19 @@ def elect(
     """`voters` are all who could vote: Debian's rule asks for a quorum of them. `drawn` is the order of a draw
     (RFC 3797) that breaks ties, by the places of the options."""
     ranked = election(rules, options, voters, rankings)
-    everything = tuple(map(_pick, range(len(options))))
+    everything = tuple(map(_pick, ranked.standing))
     try:
         outcome = RULES[rules.counting or Counting.IRV].count(ranked, tuple(drawn))
     except Refusal:
         # Nobody ranked anything, or only several options first, which Scotland's rule does not count.
-        taken = tuple(map(_pick, drawn[: rules.places])) if ranked.ballots else ()
+        taken = tuple(_pick(each) for each in drawn if each in ranked.standing)[: rules.places]
+        taken = taken if ranked.ballots else ()
         return Elected(taken, () if taken else everything)
-    if rules.counting is Counting.SCHULZE and rules.places > 1:
-        return _first(outcome.ranking, rules.places, drawn)
+    if rules.counting is Counting.SCHULZE and (rules.places > 1 or rules.limits):
+        return _first(outcome.ranking, rules, drawn)
+    if rules.limits and not outcome.tied:
+        order = dict.fromkeys((*outcome.winners, *_order(outcome), *ranked.standing))
+        return _first([(each,) for each in order], rules, ())
     winners = tuple(_pick(option) for option in outcome.winners if option not in outcome.tied)
     others = tuple(option for option in map(_pick, _order(outcome)) if option not in winners)
     tied = tuple(map(_pick, outcome.tied))
@@ -57,18 +62,33 @@ def elect(
     return Elected(winners, tied, others, _preferred(outcome), nothing=winners == everything[-1:])
 
 
-def _first(tiers: Sequence[Sequence[int]], places: int, drawn: Sequence[int]) -> Elected:
-    """The first ones of an order. Those who share the last place tie, until a draw breaks that."""
+def _first(order: Sequence[Sequence[int]], rules: Rules, drawn: Sequence[int]) -> Elected:
+    """The first ones of an order, whose tiers have those who are equal. Who is one too many of an organisation comes
+    after all others (RFC 8713, section 4.17). Equals tie if not all of them can be elected, until a draw."""
     if drawn:
-        tiers = [(each,) for tier in tiers for each in sorted(tier, key=drawn.index)]
+        order = [(each,) for tier in order for each in sorted(tier, key=drawn.index)]
+    limit_of, room = dict[int, str](), dict[str, int]()
+    for limit in rules.limits.split():
+        options, _, most = limit.partition(":")
+        limit_of |= {int(number) - 1: limit for number in options.split("+")}
+        room[limit] = int(most)
+    within: list[Sequence[int]] = []
+    too_many: list[Sequence[int]] = []
+    crowded: list[Sequence[int]] = []
+    for tier in order:
+        too_many.append([each for each in tier if each in limit_of and room[limit_of[each]] < 1])
+        within.append([each for each in tier if each not in too_many[-1]])
+        for limit, number in Counter(limit_of[each] for each in within[-1] if each in limit_of).items():
+            room[limit] -= number
+            crowded += [within[-1]] if room[limit] < 0 else []
     winners: list[int] = []
     tied: Sequence[int] = ()
-    for tier in tiers:
-        if len(winners) + len(tier) > places:
-            tied = tier if len(winners) < places else ()
+    for tier in (*within, *too_many):
+        if len(winners) + len(tier) > rules.places or tier in crowded:
+            tied = tier if len(winners) < rules.places else ()
             break
         winners += tier
-    others = (each for tier in tiers for each in tier if each not in winners)
+    others = (each for tier in (*within, *too_many) for each in tier if each not in winners)
     return Elected(tuple(map(_pick, winners)), tuple(map(_pick, tied)), tuple(map(_pick, others)))
 
 
@@ -92,8 +112,9 @@ def election(
         default = len(options) - 1
         ratios = tuple((option, rules.ratio) for option in range(default)) if rules.ratio > 1 else ()
         terms = Terms(default=default, voters=voters, majorities=ratios)
-    places = 1 if rules.counting is Counting.SCHULZE else rules.places
-    return Election(tuple(options), ballots, places, title=title, terms=terms)
+    withdrawn = frozenset(int(number) - 1 for number in rules.withdrawn.split())
+    places = 1 if rules.counting is Counting.SCHULZE else min(rules.places, len(options) - len(withdrawn))
+    return Election(tuple(options), ballots, places, withdrawn, title=title, terms=terms)
 
 
 def _order(outcome: Outcome) -> tuple[int, ...]:

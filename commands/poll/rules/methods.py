@@ -67,6 +67,8 @@ class Method(StrEnum):
     """Everybody says what they think, also from outside. Nobody votes."""
     SIGNATURES = "signatures"
     """Everybody can sign a letter, for their organisation or themselves."""
+    NAMES = "names"
+    """People say that they stand for election. Only an election opens it."""
 
     @cached_property
     def traits(self) -> Traits:
@@ -170,5 +172,6 @@ _TRAITS: Final[dict[Method, Traits]] = {
     Method.HOUSES: Traits(answers=(YES, NO, ABSTAIN), favour=(YES,), secrecy=Secrecy.NEVER),
     Method.AVAILABILITY: Traits(Form.MARKS, secrecy=Secrecy.NEVER, decides=False),
     Method.COMMENTS: Traits(secrecy=Secrecy.NEVER, decides=False),
+    Method.NAMES: Traits(secrecy=Secrecy.NEVER, decides=False),
     Method.SIGNATURES: Traits(secrecy=Secrecy.NEVER, decides=False),
 }

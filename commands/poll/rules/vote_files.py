@@ -60,6 +60,8 @@ def vote_file(
         terms = [str(rules.counting)]
         if rules.counting is Counting.DEBIAN:
             terms += ["--voters", str(voters)]
+        if rules.counting is Counting.SCHULZE and rules.places > 1:
+            terms += ["--seats", "1"]  # It prints the whole order.
         if rules.ratio > 1:
             ratio = f"{rules.ratio.numerator}:{rules.ratio.denominator}"
             terms += [
@@ -70,7 +72,11 @@ def vote_file(
             together[choice] += number
         rankings = election(rules, options, voters, together.items(), question)
         return _file(
-            f"{short}.blt", write_blt(options, rules.places, question, ranked), rankings, terms, sources
+            f"{short}.blt",
+            write_blt(options, rules.places, question, ranked, rankings.withdrawn),
+            rankings,
+            terms,
+            sources,
         )
     return None
 

@@ -25,12 +25,15 @@ from commands.poll.values import Reasons, Visibility
 from commands.poll.views import words
 from commands.poll.views.card import ASKS
 from commands.poll.voting import part_windows
-from storage.polls import secret_ballots
+from storage.polls import elections, secret_ballots
+from storage.polls.elections import Candidate
 from storage.polls.polls import Poll
 from storage.session import Session
 
 _MOST_RADIO: Final = 5
 """Answers that stand below each other; more are a menu."""
+_ABOUT: Final = 75
+"""Characters below a choice (Slack)."""
 _EMPTY: Final = Text("You chose nothing, so nothing was saved. Choose at least one answer.")
 _PLACES: Final = (
     Text("First choice"),
@@ -59,6 +62,8 @@ def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
     if typed:
         chosen, why = _typed(poll, typed)  # Never what they voted before.
     fields = _answers(call, poll, chosen, known.get("place", 1))
+    if poll.options and (candidates := elections.of_poll(call.tx, poll)):
+        fields = tuple(_with_statements(field, candidates) for field in fields)
     if "reason" in by_name and poll.visibility != Visibility.SECRET:
         needed = poll.reasons == Reasons.REQUIRED
         if needed or poll.method not in ASKS:
@@ -69,6 +74,22 @@ def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
         fields = (replace(fields[0], fault=fault), *fields[1:])
     title = ASKS[Method(poll.method)][1] if poll.method in ASKS else Text("Vote")
     return replace(form, title=title, question=verbatim(poll.question), fields=fields, faults=())
+
+
+def _with_statements(field: Field, candidates: Sequence[Candidate]) -> Field:
+    """Only those who still stand, each with the beginning of what they said."""
+    said = {f"#{each.option}": " ".join(each.statement.split()) for each in candidates if each.stands}
+    short = {pick: text if len(text) <= _ABOUT else f"{text[: _ABOUT - 1]}…" for pick, text in said.items()}
+    offered = tuple(
+        replace(each, about=verbatim(short[each.value]) if short[each.value] else None)
+        for each in field.choices
+        if each.value in said
+    )
+    return (
+        replace(field, choices=offered, value=field.value if field.value in said else "")
+        if offered
+        else field
+    )
 
 
 def _typed(poll: Poll, typed: str) -> tuple[str, str]:

@@ -17,6 +17,7 @@ def upgrade() -> None:
     consequences_of_polls()
     calm_channel()
     terms_and_places()
+    elections()
 
 
 def one_card_for_a_meeting() -> None:
@@ -61,6 +62,39 @@ def calm_channel() -> None:
         table.drop_constraint("pk_called", type_="primary")
         table.drop_column("day")
         table.create_primary_key("pk_called", ["group_id", "person_id"])
+
+
+def elections() -> None:
+    op.create_table(
+        "election",
+        sa.Column("id", sa.Integer(), nullable=False),
+        sa.Column("key", sa.String(), nullable=False),
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("role", sa.String(), nullable=False),
+        sa.Column("places", sa.Integer(), nullable=False),
+        sa.Column("until", UtcDateTime(), nullable=False),
+        sa.Column("per_organisation", sa.Integer(), nullable=False),
+        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_election_group_id_group")),
+        sa.PrimaryKeyConstraint("id", name=op.f("pk_election")),
+        sa.UniqueConstraint("key", name=op.f("uq_election_key")),
+        sqlite_autoincrement=True,
+    )
+    op.create_index("ix_election_until", "election", ["group_id", "until"])
+    numbers = ("election_id", "participant", "group_id", "term", "option", "rank")
+    op.create_table(
+        "candidate",
+        *(sa.Column(name, sa.Integer(), nullable=False) for name in numbers),
+        *(sa.Column(name, sa.String(), nullable=False) for name in ("stage", "statement", "organisation")),
+        *(sa.Column(name, sa.Boolean(), nullable=False) for name in ("has_place", "term_ended")),
+        sa.Column("at", UtcDateTime(), nullable=False),
+        sa.ForeignKeyConstraint(
+            ["election_id"], ["election.id"], name=op.f("fk_candidate_election_id_election")
+        ),
+        sa.PrimaryKeyConstraint("election_id", "participant", name=op.f("pk_candidate")),
+    )
+    op.create_index("ix_candidate_group_id", "candidate", ["group_id"])
+    op.add_column("rota", sa.Column("draw_limit", sa.Integer(), server_default=sa.text("0"), nullable=False))
+    op.add_column("rota", sa.Column("draw_together", sa.String(), server_default="", nullable=False))
 
 
 def terms_and_places() -> None:

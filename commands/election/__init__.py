@@ -1,0 +1,75 @@
+"""Elections and terms: from the call for names to places that have an end."""
+
+from __future__ import annotations
+
+from bot.feature import (
+    Feature,
+    Handler,
+    Lookup,
+    MemberLeft,
+    MembersChanged,
+    MembersRemoved,
+    Overview,
+    PublicEntry,
+)
+from bot.reports import Section
+from bot.text import Text
+from commands.election import commands, details, following, names, results, terms
+from commands.poll.api.asking import ConsequenceDue
+from storage.groups import terms as stored_terms
+from storage.polls import elections
+from storage.session import Session
+
+feature = Feature[Session](
+    name="election",
+    about=Text("elections and terms"),
+    commands=(
+        Handler(commands.Elect, names.elect),
+        Handler(commands.Stand, names.stand, {"poll": names.may_stand}, window=names.window),
+        Handler(
+            commands.Withdraw,
+            names.withdraw,
+            {"poll": names.may_withdraw},
+            suits={"poll": names.is_running},
+            undo=names.stand_again,
+        ),
+        Handler(commands.Again, names.again, {"poll": names.may_ask_again}),
+        Handler(commands.Follow, following.follow, {"poll": following.may_follow}),
+        Handler(commands.Release, terms.release, undo=terms.take_back),
+        Handler(commands.TermsEnd, terms.end),
+    ),
+    records=(
+        Lookup(
+            commands.GROUP,
+            terms.find_group,
+            lambda call, typed, suits: (),
+            lambda group: str(group.id),
+            within={"poll": details.within},
+        ),
+    ),
+    on={
+        ConsequenceDue: results.poll_ended,
+        MemberLeft: following.members_changed,
+        MembersChanged: following.members_changed,
+        MembersRemoved: following.members_changed,
+    },
+    overview=Overview(
+        waits=(following.needs, terms.needs),
+        sought=(elections.ANY, stored_terms.COORDINATED),
+        lines={Section.SERVING: terms.on_pinned_card},
+        page=terms.on_group_page,
+    ),
+    entries={
+        "election.called": PublicEntry(Text("Election begun")),
+        "election.stood": PublicEntry(Text("Somebody stands for election")),
+        "election.withdrew": PublicEntry(Text("Name taken out of an election")),
+        "election.won": PublicEntry(Text("Elected")),
+        "election.term-ended": PublicEntry(Text("Term ended")),
+        "election.asked": Text("Next in the vote asked to follow"),
+        "election.declined": Text("Free place declined"),
+        "election.followed": PublicEntry(Text("Next in the vote follows")),
+        "election.left-free": Text("Place left free"),
+        "member.released": Text("Term ended"),
+        "member.kept": Text("End of a term taken back"),
+    },
+)

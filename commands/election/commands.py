@@ -1,0 +1,158 @@
+"""The commands about elections and terms, as people type them."""
+
+from datetime import datetime
+from enum import StrEnum
+from typing import Annotated
+
+from bot.commands import Begin, Choice, Command, Line, Lines, Menu, Moment, Record, Right, Scope, Whole
+from bot.people import ROLE_WORDS, Group
+from bot.text import Text
+from storage.groups import terms
+from storage.polls.polls import Poll
+
+MOST_PLACES = 25
+STATEMENT = 600
+"""Characters of what somebody says who stands."""
+GROUP = "group with terms"
+
+_poll = Record("poll", about=Text("which election"))
+
+
+class Elected(StrEnum):
+    """What people can be elected to."""
+
+    COORDINATOR = "coordinator"
+    FACILITATOR = "facilitator"
+    MEMBER = "member"
+
+
+class Elect(Command):
+    path = "member elect"
+    also = ("member election",)
+    menu = Menu.MANAGE
+    begins = (Begin(Text("Election"), Text("People stand, then members vote.")),)
+    title, submit = Text("New election"), Text("Ask who stands")
+    about = Text("Ask who stands, then let members vote")
+    right = Right.FACILITATOR
+    form = ("role", "seats", "closes")
+    example = Text('/member elect "Who coordinates in 2030?" coordinator seats:2 until:"31 december 2030"')
+
+    question: Annotated[str, Line(about=Text("for what"), label=Text("Question"), most=200)]
+    role: Annotated[
+        Elected,
+        Choice(
+            about=Text("coordinator, facilitator or member"),
+            label=Text("They become"),
+            of=Elected,
+            labels=(
+                (Elected.COORDINATOR, Text("Coordinator")),
+                (Elected.FACILITATOR, Text("Facilitator")),
+                (Elected.MEMBER, Text("Member")),
+            ),
+            also=tuple((Elected(role.value), word) for word, role in ROLE_WORDS.items()),
+        ),
+    ] = Elected.COORDINATOR
+    seats: Annotated[
+        int, Whole(about=Text("how many are elected"), label=Text("How many?"), least=1, most=MOST_PLACES)
+    ] = 1
+    until: Annotated[datetime, Moment(about=Text("last day of their term"), label=Text("Until"), day=True)]
+    closes: Annotated[
+        datetime | None,
+        Moment(
+            about=Text("until when people can stand, usually two weeks"), label=Text("People can stand until")
+        ),
+    ] = None
+    per_organisation: Annotated[
+        int,
+        Whole(
+            about=Text("most places of one organisation"),
+            label=Text("Places of one organisation"),
+            most=MOST_PLACES,
+        ),
+    ] = 0
+
+
+class Again(Command):
+    path = "member again"
+    about = Text("Ask again who stands")
+    right = Right.FACILITATOR
+    example = "/member again P-1"
+
+    poll: Annotated[Poll, _poll]
+
+
+class Stand(Command):
+    path = "member stand"
+    title = submit = Text("Stand")
+    about = Text("Stand for election")
+    right = Right.SEATED
+    form = ("statement",)
+    example = Text('/member stand P-1 "I have led two drafting teams."')
+
+    poll: Annotated[Poll, _poll]
+    statement: Annotated[
+        str,
+        Lines(
+            about=Text("a few sentences for the voters"),
+            label=Text("Why do you stand?"),
+            hint=Text("Members read this. Your name stays in the record of this election."),
+            most=STATEMENT,
+        ),
+    ] = ""
+
+
+class Withdraw(Command):
+    path = "member withdraw"
+    ends = True
+    title = submit = Text("Stand no longer")
+    about = Text("Take your name out of an election")
+    right = Right.SEATED
+    example = "/member withdraw P-1"
+
+    poll: Annotated[Poll, _poll]
+
+
+class Step(StrEnum):
+    ASK = "ask"
+    ACCEPT = "accept"
+    DECLINE = "decline"
+    LEAVE = "free"
+
+
+class Follow(Command):
+    path = "member follow"
+    about = Text("Let the next in the vote follow")
+    right = Right.SEATED
+    example = "/member follow P-2 ask"
+
+    poll: Annotated[Poll, _poll]
+    step: Annotated[
+        Step,
+        Choice(
+            about=Text("ask them, answer, or leave the place free"),
+            of=Step,
+            labels=(
+                (Step.ASK, Text("ask")),
+                (Step.ACCEPT, Text("accept")),
+                (Step.DECLINE, Text("decline")),
+                (Step.LEAVE, Text("leave it free")),
+            ),
+        ),
+    ] = Step.ASK
+
+
+class Release(Command):
+    path = "member release"
+    ends = True
+    about = Text("Let go those whose term is over")
+    right = Right.COORDINATOR
+    example = "/member release"
+
+
+class TermsEnd(Command):
+    path = terms.ENDS
+    about = Text("Terms have ended")
+    right = Right.CLOCK
+    scope = Scope.NONE
+
+    terms_of: Annotated[Group, Record(GROUP, about=Text("whose group"))]

@@ -1,0 +1,220 @@
+"""The first half of an election: the call for names, and who stands."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from dataclasses import replace
+from datetime import datetime, timedelta
+from typing import Any
+
+from bot.boundary import Form, Reply
+from bot.budgets import Budget, must_have_left, today
+from bot.commands import Need
+from bot.daily import MAILED
+from bot.endings import changed_since, undo_step
+from bot.feature import Call
+from bot.people import Role
+from bot.refusals import Refusal, malformed
+from bot.text import At, Text, verbatim
+from commands.election import views
+from commands.election.commands import Again, Elect, Stand, Withdraw
+from commands.poll.api import asking
+from storage import news, record
+from storage.groups import groups, seats, terms
+from storage.polls import consequences, elections, polls
+from storage.polls.elections import CALL, VOTE, Candidate, Election, Stage
+from storage.polls.polls import Poll, PollBase
+from storage.session import Session
+
+USUAL = timedelta(days=14)
+"""For so long people can stand, as at OpenSSF."""
+AGAIN = timedelta(days=7)
+STOOD = Budget(
+    member=20,
+    new=10,
+    facilitator=20,
+    text=lambda n: Text("You did this {n} times today. Try again tomorrow.", n=n),
+)
+"""Each time stays in the record."""
+
+
+def elect(call: Call[Session], command: Elect) -> Reply:
+    role = Role(command.role.value)
+    until = terms.wanted_end(command.until, role, call.reader.zone, call.at)
+    assert until is not None, "it is required"
+    election = Election(
+        key=call.key(), group_id=call.group.id, role=role.value, places=command.seats, until=until,
+        per_organisation=command.per_organisation,
+    )  # fmt: skip
+    return _begin(call, election, command.question, command.closes or call.at + USUAL)
+
+
+def may_ask_again(call: Call[Session], poll: Poll) -> None:
+    """Raises Refusal unless its election is over, and has filled no place."""
+    if poll.purpose not in (CALL, VOTE):
+        raise Refusal(Text("This poll is no election."))
+    last = last_poll(call.tx, poll.subject)
+    if last.ended_at is None or consequences.waits_for_draw(call.tx, last):
+        raise Refusal(Text("This election is not over yet."), buttons=(views.details_button(last),))
+    if any(each.stage == Stage.ELECTED for each in elections.of_poll(call.tx, poll)):
+        raise Refusal(Text("This election has its result."), buttons=(views.details_button(last),))
+
+
+def again(call: Call[Session], command: Again) -> Reply:
+    """The same places and terms. People stand anew."""
+    tx, poll = call.tx, command.poll
+    may_ask_again(call, poll)
+    first, last = consequences.last_about(tx, CALL, poll.subject) or poll, last_poll(tx, poll.subject)
+    election = elections.by_key(tx, poll.subject).model_copy(update={"key": call.key()})
+    reply = _begin(call, election, first.question, call.at + AGAIN)
+    polls.change(tx, last.id, failed_at=None)  # It is dealt with.
+    return reply
+
+
+def last_poll(tx: Session, key: str) -> PollBase:
+    """The vote of an election, or its call for names as long as there is no vote."""
+    poll = consequences.last_about(tx, VOTE, key) or consequences.last_about(tx, CALL, key)
+    assert poll is not None, "an election begins with its call"
+    return poll
+
+
+def _begin(call: Call[Session], election: Election, question: str, closes: datetime) -> Reply:
+    tx, group = call.tx, call.group
+    asking.must_have_poll_left(call)
+    if election.until <= (result_at := closes + (closes - call.at)):
+        text = Text("The vote ends {closes}. The term has to end later.", closes=At(result_at))
+        raise malformed("until", text)
+    for other in elections.current(tx, group.id, call.at):
+        last = last_poll(tx, other.key)
+        if other.role == election.role and (last.ended_at is None or consequences.waits_for_draw(tx, last)):
+            text = Text("An election for this role is not over yet.")
+            raise Refusal(text, buttons=(views.details_button(last),))
+    poll = asking.ask_for_names(call, question, closes, purpose=CALL, subject=election.key)
+    elections.add(tx, election)
+    facts = {**terms.Position(election.gives, election.until).facts, "places": election.places}
+    if election.per_organisation:
+        facts["per_organisation"] = election.per_organisation
+    record.note(call, "election.called", poll, facts)
+    news.note_all(tx, news.Notice(seats.by_mail(tx, group.id), closes), call.at)
+    return views.posted(poll, election, ending(tx, election, result_at))
+
+
+def ending(tx: Session, election: Election, at: datetime) -> list[seats.MemberSeat]:
+    """Whose places are up for an election that ends `at` that time. Who has no date stays."""
+    holders = (seat for seat in seats.with_term(tx, election.group_id) if seat.role is election.gives)
+    return [seat for seat in holders if seat.term_until and seat.term_until <= at + terms.SOON]
+
+
+# Who stands
+
+
+def may_stand(call: Call[Session], poll: Poll) -> None:
+    if poll.purpose == VOTE:
+        raise Refusal(Text("The time for names is over."), buttons=(views.details_button(poll),))
+    if poll.purpose != CALL:
+        raise Refusal(Text("This poll is no election."))
+    asking.must_be_open(poll, call.at)
+
+
+def own(call: Call[Session], candidates: Iterable[Candidate]) -> Candidate | None:
+    number = call.seat_or_none.number if call.seat_or_none else 0
+    return next((each for each in candidates if each.participant == number), None)
+
+
+def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
+    poll: Poll | None = known.get("poll")
+    if poll is None:
+        return form
+    mine = own(call, elections.of_poll(call.tx, poll))
+    return replace(
+        form.filled({"statement": mine.statement if mine else ""}), question=verbatim(poll.question)
+    )
+
+
+def stand(call: Call[Session], command: Stand) -> Reply:
+    """Who stands already changes what they said."""
+    tx, poll = call.tx, command.poll
+    may_stand(call, poll)
+    election, seat = elections.by_key(tx, poll.subject), seats.seat(tx, call.seat.id)
+    assert seat is not None, "they are in the group"
+    if seat.role.rank > election.gives.rank:
+        raise Refusal(Text("You have a higher role already, so you cannot stand for this one."))
+    everybody = elections.candidates(tx, election.id)
+    mine = own(call, everybody)
+    _must_have_room(everybody, mine)
+    spent, _ = tx.done(poll.group_id, call.seat, ("election.stood",), today(call), call.at)
+    must_have_left(call, STOOD, spent=spent)
+    is_emptied = call.request.given.get("statement") == ""
+    statement = command.statement or (mine.statement if mine and not is_emptied else "")
+    values = {"stage": Stage.STANDS.value, "statement": statement, **description(seat, election)}
+    if mine is None:
+        elections.add_candidate(tx, election, seat.number, call.at, **values)
+    else:
+        elections.change(tx, mine, **values)
+    record.note(call, "election.stood", poll, {"participant": seat.number}, statement=statement)
+    asking.refresh_card(tx, poll)
+    return views.stands(poll, statement)
+
+
+def description(seat: seats.MemberSeat, election: Election) -> dict[str, Any]:
+    """What voters read of a candidate, besides their own words."""
+    return {"organisation": seat.affiliation, "term": terms.next_term(seat, election.gives)}
+
+
+def _must_have_room(everybody: Iterable[Candidate], mine: Candidate | None) -> None:
+    if sum(each.stands for each in everybody if each != mine) >= asking.MOST_RANKED:
+        raise Refusal(Text("A ranking has room for {most}.", most=asking.MOST_RANKED))
+
+
+def may_withdraw(call: Call[Session], poll: Poll) -> Candidate:
+    """Until the vote closes. Raises Refusal."""
+    mine = own(call, elections.of_poll(call.tx, poll))
+    if mine is None or mine.stage in (Stage.NONE, Stage.WITHDREW):
+        raise Refusal(Text("You do not stand in this election."))
+    last = last_poll(call.tx, poll.subject)
+    if last.ended_at is not None or last.closes_at <= call.at:
+        raise Refusal(Text("This election is over."), buttons=(views.details_button(last),))
+    return mine
+
+
+def is_running(call: Call[Session], poll: Poll) -> bool:
+    """Of the two polls of an election, only one is suggested."""
+    return poll.ended_at is None
+
+
+def withdraw(call: Call[Session], command: Withdraw) -> Reply:
+    """Votes for them pass to the next choice of each voter."""
+    tx, mine = call.tx, may_withdraw(call, command.poll)
+    poll = last_poll(tx, command.poll.subject)
+    elections.change(tx, mine, stage=Stage.WITHDREW.value)
+    record.note(call, "election.withdrew", poll, {"participant": mine.participant})
+    asking.refresh_card(tx, poll)
+    return views.withdrew(poll, undo_step(call, Withdraw, poll=poll.key))
+
+
+def stand_again(call: Call[Session], before: Mapping[str, Any]) -> Reply:
+    """**Undo**, while the same poll is open. Who voted meanwhile may have left them out."""
+    tx, poll = call.tx, polls.find_anywhere(call.tx, before["poll"])
+    assert poll is not None, "a poll is never deleted"
+    everybody = elections.of_poll(tx, poll)
+    mine = own(call, everybody)
+    if mine is None or mine.stage != Stage.WITHDREW:
+        raise changed_since()
+    asking.must_be_open(poll, call.at)
+    _must_have_room(everybody, mine)
+    elections.change(tx, mine, stage=Stage.STANDS.value)
+    record.note(call, "election.stood", poll, {"participant": mine.participant})
+    asking.refresh_card(tx, poll)
+    return Reply.of(Text("You stand again."))
+
+
+def needs(call: Call[Session], election: Election) -> Iterable[Need]:
+    """People without a chat see no card. So their inbox asks them."""
+    tx, poll = call.tx, last_poll(call.tx, election.key)
+    if poll.purpose != CALL or poll.ended_at or call.account.platform != MAILED:
+        return
+    seat = seats.latest(tx, election.group_id, call.person.id or 0)
+    if seat is None or not seat.is_present or seat.role.rank > election.gives.rank:
+        return
+    if all(each.participant != seat.number for each in elections.candidates(tx, election.id)):
+        yield views.can_stand(poll, groups.elsewhere(tx, call.group_or_none, election.group_id))

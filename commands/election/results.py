@@ -1,0 +1,153 @@
+"""The second half of an election: the vote opens by itself, and those who are elected have their places."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from datetime import datetime
+
+from bot.feature import Call, Ending, MembersChanged
+from bot.people import Role
+from bot.refusals import Refusal
+from bot.text import Text
+from bot.text.writer import PlainMarkup, write
+from commands.election import names, views
+from commands.poll.api import asking
+from storage import news, notices, record
+from storage.db.normalize import likeness
+from storage.groups import seats, terms
+from storage.groups.seats import MemberSeat
+from storage.groups.terms import Position
+from storage.polls import elections
+from storage.polls.elections import CALL, VOTE, Candidate, Election, Stage
+from storage.polls.polls import PollBase
+from storage.session import Session
+
+
+def poll_ended(call: Call[Session], event: asking.ConsequenceDue) -> None:
+    poll = event.poll
+    if poll.purpose not in (CALL, VOTE) or event.ending is Ending.WITHDRAWN:
+        return
+    election = elections.by_key(call.tx, poll.subject)
+    if poll.purpose == CALL:
+        _open_vote(call, poll, election)
+    elif event.ending is Ending.PASSED:
+        _give_places(call, event, election)
+    else:
+        raise Refusal(Text("Nobody was elected. You can ask again."), buttons=(views.again_button(poll),))
+
+
+def _open_vote(call: Call[Session], asked: PollBase, election: Election) -> None:
+    """For as long as people could stand. Where there are not more names than places, one question decides on all."""
+    tx = call.tx
+    standing = [each for each in elections.candidates(tx, election.id) if each.stands]
+    if not standing:
+        more = views.again_button(asked, Text("More time"))
+        raise Refusal(Text("Nobody stood. Give people more time."), buttons=(more,))
+    held = {seat.number: seat for seat in seats.sitting(tx, election.group_id)}
+    people, lasts = [held[each.participant] for each in standing], asked.closes_at - asked.opens_at
+    is_ranked = len(people) > election.places
+    question = views.question([seat.name for seat in people], election)
+    try:
+        asking.open_binding_poll(
+            call,
+            asked.question if is_ranked else write(question, call.group.reader, PlainMarkup()),
+            purpose=VOTE,
+            subject=election.key,
+            ranking=asking.as_answers([seat.name for seat in people]) if is_ranked else (),
+            places=election.places,
+            limits=_limits(call, election, people, [*held.values()], call.at + lasts) if is_ranked else (),
+            lasts=lasts,
+            about_people=True,
+        )
+    except Refusal as refusal:
+        text = Text("The vote could not open. {why} Then ask again.", why=refusal.text)
+        raise Refusal(text, buttons=(views.again_button(asked),)) from refusal
+    for option, (candidate, seat) in enumerate(zip(standing, people, strict=True), 1):
+        elections.change(tx, candidate, option=option, **names.description(seat, election))
+
+
+def _limits(
+    call: Call[Session],
+    election: Election,
+    people: Sequence[MemberSeat],
+    everybody: Sequence[MemberSeat],
+    at: datetime,
+) -> Iterator[tuple[list[int], int]]:
+    """The candidates of each organisation, and its places that are left beside those who stay."""
+    if not election.per_organisation:
+        return
+    up = {seat.number for seat in (*names.ending(call.tx, election, at), *people)}
+    stay = [
+        likeness(seat.affiliation)
+        for seat in everybody
+        if seat.role is election.gives and seat.number not in up
+    ]
+    organisations = [likeness(seat.affiliation) for seat in people]
+    for name in dict.fromkeys(filter(None, organisations)):
+        theirs = [index for index, each in enumerate(organisations) if each == name]
+        if (room := max(0, election.per_organisation - stay.count(name))) < len(theirs):
+            yield theirs, room
+
+
+def _give_places(call: Call[Session], event: asking.ConsequenceDue, election: Election) -> None:
+    """Who was elected and has left before a draw leaves a free place, like anybody who leaves early."""
+    tx, poll = call.tx, event.poll
+    everybody = elections.candidates(tx, election.id)
+    by_option = {each.option - 1: each for each in everybody}
+    won = [by_option[index] for index in event.winners] or [
+        each for each in everybody if each.option and each.stands
+    ]
+    if not any(each.stands for each in won):
+        text = Text("All who stood have withdrawn or left. You can ask again.")
+        raise Refusal(text, buttons=(views.again_button(poll),))
+    if election.until <= call.at:
+        raise Refusal(
+            Text("The term is over already. Begin a new election."),
+            buttons=(views.elect_button(poll.group_id),),
+        )
+    numbers = [each.participant for each in won]
+    going = [seat for seat in names.ending(tx, election, call.at) if seat.number not in numbers]
+    for rank, index in enumerate(event.behind, len(won) + 1):
+        elections.change(tx, by_option[index], rank=rank)
+    for rank, each in enumerate(won, 1):
+        give_place(call, poll, election, each, "election.won")
+        elections.change(tx, each, stage=Stage.ELECTED.value, rank=rank, has_place=True)
+    for seat in going:
+        _end_term(
+            call,
+            poll,
+            election,
+            seat,
+            next((each for each in everybody if each.participant == seat.number), None),
+        )
+    call.emit(MembersChanged((*numbers, *(seat.number for seat in going))))
+
+
+def give_place(
+    call: Call[Session], poll: PollBase, election: Election, candidate: Candidate, entry: str
+) -> None:
+    """Who got a higher role meanwhile keeps that."""
+    tx, seat = call.tx, seats.by_number(call.tx, election.group_id, candidate.participant)
+    if seat is None:
+        return
+    new = Position(election.gives, election.until, seat.votes or election.gives is Role.MEMBER)
+    record.note(call, entry, poll, {"participant": seat.number, **new.facts}, by=None)
+    elections.settle_place(tx, seat.group_id, seat.number)
+    if seat.role.rank <= election.gives.rank:
+        terms.give(tx, seat, new, call.at, is_elected=True)
+        seats.change(tx, seat.id, answered_at=call.at)  # Their inbox tells of the role.
+        news.note(tx, seat.person_id, call.at)
+
+
+def _end_term(
+    call: Call[Session], poll: PollBase, election: Election, seat: MemberSeat, candidate: Candidate | None
+) -> None:
+    tx, after = call.tx, terms.after_term(seat)
+    terms.give(tx, seat, after, call.at)
+    elections.settle_place(tx, seat.group_id, seat.number)
+    if candidate is None:
+        elections.add_candidate(tx, election, seat.number, call.at, term_ended=True)
+    else:
+        elections.change(tx, candidate, term_ended=True)
+    seq = record.note(call, "election.term-ended", poll, {"participant": seat.number, **after.facts}, by=None)
+    notices.tell(call, seq, seat.name, [seat.person_id])

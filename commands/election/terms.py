@@ -1,0 +1,124 @@
+"""Terms that are over. A date alone ends nothing: the group reads it, until somebody follows or they are let go."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from datetime import datetime
+from typing import Any
+
+from bot.blocks import Block, Facts
+from bot.boundary import Reply
+from bot.commands import Need
+from bot.endings import changed_since, undo_step
+from bot.feature import Call, MembersChanged
+from bot.people import Group, Role, Stage
+from bot.refusals import Refusal
+from bot.reports import Item, ReportContext
+from bot.text import Text, Words
+from bot.text.phrases import lines, of_group
+from commands.election import views
+from commands.election.commands import Release, TermsEnd
+from commands.election.names import last_poll
+from storage import news, notices, record
+from storage.groups import groups, page, people, places, seats, terms
+from storage.groups.terms import Position
+from storage.polls import elections
+from storage.session import Session
+
+
+def release(call: Call[Session], command: Release) -> Reply:
+    """Facilitators are members afterwards, and members are observers. Coordinators stay until members have voted."""
+    tx, group = call.tx, call.group
+    going = terms.to_release(tx, group.id, call.at)
+    staying = [seat.name for seat in terms.over(tx, group.id, call.at) if seat not in going]
+    if not going and staying:
+        raise Refusal(views.stay(staying), buttons=(views.elect_button(group.id),))
+    if not going:
+        raise Refusal(Text("No term is over."))
+    before = []
+    for seat in going:
+        after = terms.after_term(seat)
+        terms.guard(call, seat, after)
+        terms.give(tx, seat, after, call.at)
+        seq = _add_entry(call, "member.released", seat.number, after)
+        notices.tell(call, seq, seat.name, [seat.person_id])
+        was = {"role": seat.role, "votes": seat.votes, "terms": seat.terms}
+        before.append({"seat": seat.id, "seq": seq, "now": after.role, "until": seat.term_until, "was": was})
+    call.emit(MembersChanged(tuple(seat.number for seat in going)))
+    return views.released(going, staying, group.id, undo_step(call, Release, seats=before))
+
+
+def take_back(call: Call[Session], before: Mapping[str, Any]) -> Reply:
+    """**Undo**, unless one of them has another role or term by now."""
+    tx, found = call.tx, []
+    for each in before["seats"]:
+        seat = seats.seat(tx, each["seat"])
+        if seat is None or seat.until or seat.term_until or seat.role != each["now"]:
+            raise changed_since()
+        found.append((seat, each))
+    for seat, each in found:
+        until = datetime.fromisoformat(each["until"])
+        seats.change(tx, seat.id, term_until=until, **each["was"])
+        _add_entry(call, "member.kept", seat.number, Position(Role(each["was"]["role"]), until))
+        notices.take_back(tx, seat.group_id, each["seq"], call.at)
+    page.refresh(tx, call.group.id)
+    call.emit(MembersChanged(tuple(seat.number for seat, _ in found)))
+    return Reply.of(Text("They have their places again."))
+
+
+def _add_entry(call: Call[Session], kind: str, number: int, position: Position) -> int:
+    about = record.NewThing(call.group.id, f"#{number}")
+    return record.note(call, kind, about, {"participant": number, **position.facts})
+
+
+def end(call: Call[Session], command: TermsEnd) -> Reply:
+    """A timer. The term may have been renewed meanwhile."""
+    tx, group = call.tx, command.terms_of
+    if group.stage is not Stage.CLOSED and terms.over(tx, group.id, call.at):
+        page.refresh(tx, group.id)
+        for seat in seats.coordinators(tx, group.id):
+            news.note(tx, seat.person_id, call.at)
+    return Reply(())
+
+
+def find_group(call: Call[Session], typed: str, is_key: bool) -> Group:
+    return people.group_of(call.tx, int(typed))
+
+
+def needs(call: Call[Session]) -> Iterable[Need]:
+    """For coordinators. Not of a role for which an election is under way."""
+    tx = call.tx
+    for mine in groups.groups_of(tx, call.person.id or 0):
+        over = terms.over(tx, mine.id, call.at) if mine.coordinates else []
+        elected = _being_elected(tx, mine.id, call.at) if over else set()
+        if over := [seat for seat in over if seat.role not in elected]:
+            can_go = any(seat.role is not Role.COORDINATOR for seat in over)
+            buttons = (*((terms.release_button(mine.id),) if can_go else ()), views.elect_button(mine.id))
+            text = Text("{said} {sentence}", said=terms.ended(over), sentence=views.names(over))
+            elsewhere = groups.elsewhere(tx, call.group_or_none, mine.id)
+            yield Need(of_group(elsewhere, text), buttons, key=f"terms {mine.id}")
+
+
+def _being_elected(tx: Session, group_id: int, at: datetime) -> set[Role]:
+    return {
+        each.gives for each in elections.current(tx, group_id, at) if not last_poll(tx, each.key).ended_at
+    }
+
+
+def on_pinned_card(context: ReportContext[Session]) -> Iterable[Item]:
+    if over := terms.over(context.tx, context.group.id, context.at):
+        yield Item(context.at, terms.ended(over))
+
+
+def on_group_page(call: Call[Session]) -> Iterable[Block]:
+    """Who coordinates and until when, terms that are over, and free places."""
+    tx, group = call.tx, call.group
+    if group.stage is Stage.CLOSED:
+        return ()
+    rows: list[tuple[Words, Words]] = []
+    if coordinators := seats.coordinators(tx, group.id):
+        rows.append((Text("Who coordinates"), lines(*map(views.holder, coordinators))))
+    if over := terms.over(tx, group.id, call.at):
+        rows.append((Text("Terms", context="of office"), terms.ended(over)))
+    rows += ((Text("Places"), free) for free in places.free(tx, group.id, call.at))
+    return (Facts(tuple(rows)),) if rows else ()
