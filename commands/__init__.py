@@ -20,6 +20,7 @@ from commands import (
     privacy,
     record,
     reminder,
+    report,
     rota,
 )
 from storage.session import Session
@@ -40,6 +41,7 @@ FEATURES: tuple[Feature[Session], ...] = (
     action.feature,
     reminder.feature,
     meeting.feature,
+    report.feature,
     record.feature,
     place.feature,
 )
