@@ -12,8 +12,8 @@ from bot.feature import (
     Overview,
     PublicEntry,
 )
-from bot.reports import Section
-from bot.text import Text
+from bot.reports import Power, Section
+from bot.text import Plural, Text
 from commands.election import commands, details, following, names, results, terms
 from commands.poll.api.asking import ConsequenceDue
 from storage.groups import terms as stored_terms
@@ -59,6 +59,9 @@ feature = Feature[Session](
         lines={Section.SERVING: terms.on_pinned_card},
         page=terms.on_group_page,
     ),
+    powers={
+        "member.released": Power(lambda n: Plural("{n} term ended", "{n} terms ended", n=n), "member.kept"),
+    },
     entries={
         "election.called": PublicEntry(Text("Election begun")),
         "election.stood": PublicEntry(Text("Somebody stands for election")),

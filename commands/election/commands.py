@@ -86,7 +86,6 @@ class Stand(Command):
     title = submit = Text("Stand")
     about = Text("Stand for election")
     right = Right.SEATED
-    form = ("statement",)
     example = Text('/member stand P-1 "I have led two drafting teams."')
 
     poll: Annotated[Poll, _poll]
@@ -98,11 +97,12 @@ class Stand(Command):
             hint=Text("Members read this. Your name stays in the record of this election."),
             most=STATEMENT,
         ),
-    ] = ""
+    ]
 
 
 class Withdraw(Command):
     path = "member withdraw"
+    also = ("member stand down", "member stand aside")
     ends = True
     title = submit = Text("Stand no longer")
     about = Text("Take your name out of an election")

@@ -144,8 +144,7 @@ def stand(call: Call[Session], command: Stand) -> Reply:
     _must_have_room(everybody, mine)
     spent, _ = tx.done(poll.group_id, call.seat, ("election.stood",), today(call), call.at)
     must_have_left(call, STOOD, spent=spent)
-    is_emptied = call.request.given.get("statement") == ""
-    statement = command.statement or (mine.statement if mine and not is_emptied else "")
+    statement = command.statement
     values = {"stage": Stage.STANDS.value, "statement": statement, **description(seat, election)}
     if mine is None:
         elections.add_candidate(tx, election, seat.number, call.at, **values)

@@ -131,9 +131,8 @@ def _after_comma(before: Arg, note: Arg) -> Arg:
 
 
 def stands(poll: PollBase, statement: str) -> Reply:
-    saved = (Paragraph(said(statement)),) if statement else ()
     buttons = Buttons((stand_button(poll, has_stood=True), withdraw_button(poll)))
-    return Reply((State(Text("You stand:"), verbatim(poll.question)), *saved, buttons))
+    return Reply((State(Text("You stand:"), verbatim(poll.question)), Paragraph(said(statement)), buttons))
 
 
 def withdrew(poll: PollBase, back: Sequence[Button]) -> Reply:

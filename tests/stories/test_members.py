@@ -236,16 +236,6 @@ async def test_the_last_coordinator_stays(world: World) -> None:
     assert (await ben.says("/member leave")).why is Why.CONFLICT
 
 
-async def test_the_founder_is_not_removed_in_silence(world: World) -> None:
-    ana, ben, cleo = await tea(world), *world.people("ben", "cleo")
-    for person in (ben, cleo):
-        await person.says("/join government")
-    await ana.says("/member role @ben coordinator")
-    assert not (await ben.says('/member remove @cleo "Moved."')).posts
-    removed = await ben.says('/member remove @ana "Moved."')
-    assert removed.post() == "ana, who started Tea WG, was removed: Moved."
-
-
 async def test_who_was_removed_reads_why_and_is_looked_at_before_they_come_back(world: World) -> None:
     ana, ben = await tea(world), world.person("ben")
     await ben.says("/join government")

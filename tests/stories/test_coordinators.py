@@ -1,0 +1,157 @@
+"""Members decide who coordinates. Once a group's first poll has closed, no coordinator takes another one's place."""
+
+from __future__ import annotations
+
+import random
+
+import pytest
+
+from bot.boundary import Form
+from bot.people import Role
+from tests.stories.assembly import facts
+from tests.stories.founding import formed, seats_of
+from tests.stories.test_elections import group, roles, vote
+from tests.surfaces.book import as_in_book
+from tests.world import World
+
+
+async def test_one_card_and_seven_days(world: World) -> None:
+    """The IETF's recall needs 20 signatures and a committee (RFC 8713, section 7)."""
+    ana, ben, chi, dan, eve, fay = await group(world, "ben", "chi", "dan", "eve", "fay")
+    await ana.says("/member role @chi coordinator")
+    assert (await ana.says("/member role @chi member")).ok, "while a group forms, they correct each other"
+    await formed(world)
+    assert "Only the members" in (await ana.says("/member role @chi coordinator until:2028-12-31")).text
+
+    await ben.says("/member show @chi")
+    await ben.presses("Propose somebody else")
+    assert isinstance(world.answer, Form)
+    assert (await ben.fills(world.answer)).ok
+    as_in_book("instead", world.card("instead of"), who="chi", who2="ben", n=0, m=6, k=3, id="P-1")
+    for line in ("/poll P-1 close", '/poll P-1 cancel "No"', '/poll P-1 until "in 300 days" "Later"'):
+        assert not (await chi.says(line)).ok
+    await vote("yes", ben, dan, on="P-1")
+    await world.passes(days=7)
+    assert await roles(world, Role.COORDINATOR) == {"ana": "", "chi": "2028"}, "half must vote"
+
+    assert "You can ask again on Thu 7 Jan" in (await ben.says("/member replace @chi")).text
+    await world.passes(days=30)
+    assert (await eve.says("/member replace @chi by:@ben")).ok
+    await vote("yes", ben, eve, fay, on="P-2")
+    await world.passes(days=7)
+    assert await roles(world, Role.COORDINATOR) == {"ana": "", "ben": "2028"}
+    told = [
+        (each["participant"], each["role"], each["poll"]) for each in await facts(world, "member.replaced")
+    ]
+    assert told == [(3, "member", "P-2"), (2, "coordinator", "P-2")]
+
+
+async def test_nobody_is_replaced_by_somebody_who_has_left(world: World) -> None:
+    ana, ben, chi, dan = await group(world, "ben", "chi", "dan")
+    await ana.says("/group charter propose consent")  # There one objection would block it.
+    await ben.says("/member replace @ana by:@dan")
+    await vote("yes", ben, chi, dan, on="P-1")
+    await vote("no", ana, on="P-1")
+    await dan.says("/member leave")
+    assert (await world.passes(days=7)).outcome().startswith("Passed, but not carried out.")
+    assert await roles(world, Role.COORDINATOR) == {"ana": ""}
+    assert "Ask again with another name." in " ".join((await ben.says("/inbox")).text.split())
+
+
+@pytest.mark.parametrize(("members", "needed"), [(100, 50), (101, 15)])
+async def test_in_large_groups_the_usual_turnout_is_enough(world: World, members: int, needed: int) -> None:
+    _, ben, *_ = await group(world, "ben", *(f"m{number}" for number in range(members - 2)))
+    assert f"0 of {members} voted, {needed} needed." in (await ben.says("/member replace @ana")).post()
+
+
+async def test_who_coordinates_by_a_role_of_the_platform_stays_when_that_counts_no_more(world: World) -> None:
+    ana, cho = (await group(world, "ben", "dan"))[0], world.person("cho")
+    await cho.gets("@chairs")
+    await ana.says("/member role @chairs coordinator")
+    await formed(world)
+    assert "by the role @chairs" in (await ana.says('/member remove @cho "Coup"')).text
+    assert (await ana.says("/member remove @chairs")).ok
+    await cho.loses("@chairs")
+    assert (await cho.says("/member role @ben facilitator")).ok
+
+
+# By any order of commands
+
+TRIES = (
+    '/member remove @{other} "Coup"',
+    '/member remove @{other} @{anybody} "Coup"',
+    '/member remove @{other} "Coup" never:yes cancel:yes',
+    '/member remove @{role} "Coup"',
+    "/member restore @{anybody}",
+    "/member role @{other} {lower}",
+    "/member role @{other} coordinator until:{day}",
+    "/member role @{other} coordinator vote:no",
+    "/member role @{anybody} {lower} until:{day}",
+    "/member role @{role} {lower}",
+    "/member add @{role}",
+    "/member add @{other} until:{day}",
+    "/member add @{other} role:{lower} until:{day}",
+    "/member import @{other}, , {lower}, , , {past} | @{anybody} send:yes skip:yes",
+    "/member import @{other} | @{anybody} until:{day} send:yes",
+    "/member import {Other} 2, , observer",
+    "/member confirm @{other} seat:yes",
+    "/member confirm @{other} decline:yes",
+    "/member link who:@{other}",
+    "/member away friday who:@{other}",
+    "/member release",
+    "/member replace @{other}",
+    '/member elect "Who?" seats:2 until:2031-12-31 closes:"in 1 minute"',
+    '/member stand "Me"',
+    "/member follow ask",
+    "/vote P-{poll} yes",
+    "/poll P-{poll} close",
+    '/poll P-{poll} cancel "Again"',
+    "/undo",
+    "loses",
+    "+",
+)
+
+
+@pytest.mark.parametrize("seed", range(4))
+async def test_no_coordinator_takes_the_place_of_another(world: World, seed: int) -> None:
+    """Only Ana acts. Chi came by a role, and is called like somebody on the list."""
+    chance = random.Random(seed)
+    ana, ben, *_ = await group(world, "ben", "dan", "eve")
+    await ana.says("/member import Chi")
+    await world.person("chi").gets("@delegates")
+    await ben.gets("@staff")
+    for line in ("add @delegates", "role @ben coordinator until:2026-12-02", "role @chi coordinator"):
+        assert (await ana.says(f"/member {line}")).ok
+    await formed(world)
+    before = {seat.id: seat for seat in (await seats_of(world)).values() if seat.role is Role.COORDINATOR}
+    del before[min(before)]
+    tried = []
+    for line in chance.sample(TRIES * 3, 3 * len(TRIES)):
+        other = chance.choice([*before.values()])
+        tried.append(
+            line.format(
+                other=other.name.split()[0].lower(),
+                Other=other.name,
+                anybody=chance.choice(("ana", "dan", "eve", "zoe")),
+                role=chance.choice(("delegates", "staff")),
+                lower=chance.choice(("observer", "member", "facilitator")),
+                day=chance.choice(("today", "tomorrow", "2027-02-01")),
+                past=chance.choice(("2020", "2026-12-01")),
+                poll=chance.randint(1, 3),
+            )
+        )
+        if line == "+":
+            await world.passes(days=chance.choice((1, 8)))
+        elif line == "loses":
+            await world.person("chi").loses("@delegates")
+        else:
+            await world.sends(ana.request(tried[-1]))
+        now = {seat.id: seat for seat in (await seats_of(world)).values()}
+        for was in before.values():
+            seat = now.get(was.id)
+            assert seat is not None, tried
+            assert (seat.acts_as, seat.votes, seat.person_id) == (Role.COORDINATOR, True, was.person_id), (
+                tried
+            )
+            assert seat.term_until is None or (was.term_until and seat.term_until >= was.term_until), tried
+            before[was.id] = seat

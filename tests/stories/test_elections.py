@@ -1,0 +1,219 @@
+"""Elections: from the call for names to places with their end."""
+
+from __future__ import annotations
+
+import sqlalchemy as sa
+
+from bot.boundary import Reply
+from bot.people import Role
+from bot.record.draw import order
+from storage.db.prepared import Prepared
+from storage.outbox import TIMER
+from tests.rules.test_places import KUBERNETES, stored
+from tests.stories.assembly import facts
+from tests.stories.founding import seats_of
+from tests.surfaces.book import as_in_book
+from tests.world import Actor, Heard, World
+
+ELECT = (
+    '/member elect "Who coordinates in 2028?" coordinator seats:2 until:"31 december 2028" closes:"in 1 hour"'
+)
+NUMBERS = "3 7 21 30"
+
+
+async def group(world: World, *names: str) -> list[Actor]:
+    """Ana coordinates. A name may have an organisation behind it: "ben Acme"."""
+    ana = world.person("ana")
+    assert (await ana.says("/group create Steering stakeholders:none")).ok
+    listed = " | ".join("@{},,,,{}".format(*name.partition(" ")[::2]) for name in names)
+    assert (await ana.says(f"/member import {listed}")).ok
+    return world.people("ana", *(name.partition(" ")[0] for name in names))
+
+
+async def stand(*people: Actor) -> None:
+    for person in people:
+        heard = await person.says(f'/member stand "I am {person.name}."')
+        assert heard.ok, heard.text
+
+
+async def vote(choice: str, *people: Actor, on: str = "P-2") -> None:
+    for person in people:
+        heard = await person.says(f'/vote {on} "{choice}"')
+        assert heard.ok, heard.text
+
+
+async def roles(world: World, role: Role) -> dict[str, str]:
+    """Who has it, and the year in which their term ends."""
+    held = (seat for seat in (await seats_of(world)).values() if seat.role is role)
+    return {seat.name: f"{seat.term_until:%Y}" if seat.term_until else "" for seat in held}
+
+
+async def test_from_the_call_for_names_to_the_next_in_the_vote(world: World) -> None:
+    ana, ben, chi, dan, eve, fay = await group(world, "ben", "chi", "dan", "eve", "fay")
+    await ana.says('/member role @ben coordinator until:"31 january 2027"')
+    await ana.says('/member role @eve coordinator until:"31 january 2027"')
+    await ana.says('/member role @fay coordinator until:"30 june 2027"')
+    await ana.opens("/member elect")
+    as_in_book("election-window", world.answer)
+    assert "These terms end with the result: ben and eve." in (await ana.says(ELECT)).text
+    await stand(ben, chi, dan)
+    as_in_book("names", world.card("stand:"), who="ben", who2="chi", who3="dan", name="ana", k=3, id="P-1")
+    assert "not over yet" in (await ana.says(ELECT)).text
+
+    assert "Secret ballot" in (await world.passes(hours=1)).post()
+    assert "ben: second term.\nI am ben." in (await fay.says("/poll P-2")).text
+    first, *_ = (await fay.opens("/vote P-2")).fields
+    assert all(each.about for each in first.choices), "what they said stands beside the ranking"
+    assert "time for names is over" in (await fay.says('/member stand P-2 "Late"')).text
+    await vote("chi > ben > dan", ana, ben, chi)
+    await vote("dan > chi", dan)
+    heard = await world.passes(hours=1)
+
+    assert (
+        heard.outcome() == "Elected: chi and ben. Until Sun 31 Dec 2028. Thank you, eve. Your term has ended."
+    )
+    assert await roles(world, Role.COORDINATOR) == {"ana": "", "ben": "2028", "chi": "2028", "fay": "2027"}
+    assert "Term ended" in (await eve.says("/inbox")).text
+    assert "coordinator until Sun 31 Dec 2028" in (await chi.says("/inbox")).text
+    assert "ben: second term." in (await dan.says("/member show @ben")).text
+    assert [each["participant"] for each in await facts(world, "election.term-ended")] == [5]
+
+    assert (await chi.says("/member leave")).ok
+    assert "Next in the vote was dan." in (await ana.says("/inbox")).text
+    assert not (await dan.says("/member follow P-2 accept")).ok, "nobody has asked him"
+    assert not (await dan.says("/member follow P-2 ask")).ok
+    assert (await ana.presses("Ask dan")).ok
+    assert not (await eve.says("/member follow P-2 accept")).ok
+    await dan.says("/inbox")
+    assert (await dan.presses("Accept")).ok
+    assert (await roles(world, Role.COORDINATOR))["dan"] == "2028"
+    assert "Next in" not in (await ana.says("/inbox")).text
+
+
+async def test_few_names_are_one_question_and_only_a_yes_changes_anything(world: World) -> None:
+    ana, ben, chi = people = await group(world, "ben", "chi")
+    await ana.says(ELECT)
+    await stand(ben, chi)
+    assert "Do you elect ben and chi?" in (await world.passes(hours=1)).post()
+    await vote("no", *people)
+    await world.passes(hours=1)
+    assert await roles(world, Role.COORDINATOR) == {"ana": ""}
+
+    assert "Nobody was elected." in (await ana.says("/inbox")).text
+    assert (await ana.presses("Ask again")).ok
+    assert "Nobody was elected." not in (await ana.says("/inbox")).text
+    await stand(ben, chi)
+    await world.passes(days=7)
+    await vote("yes", *people, on="P-4")
+    assert "No longer standing: chi." in (await chi.says("/member withdraw")).post()
+    assert (await world.passes(days=7)).outcome().startswith("Elected: ben.")
+    assert await roles(world, Role.COORDINATOR) == {"ana": "", "ben": "2028"}
+
+
+async def test_where_no_vote_can_follow_who_asked_reads_why(world: World) -> None:
+    ana = world.person("ana")
+    await ana.says("/group create Steering stakeholders:none")
+    assert "This day has passed." in (await ana.says('/member elect "Who?" until:2020-12-31')).text
+    await ana.says(ELECT)
+    assert "Nobody stood." in (await world.passes(hours=1)).told("ana")[-1]
+    assert (await ana.presses("More time")).ok
+    await stand(ana)
+    heard = await world.passes(days=7)
+    assert "only one person can vote" in " ".join(heard.told("ana")[-1].split())
+    assert heard.outcome().startswith("Closed. No vote followed.")
+
+
+async def test_one_organisation_has_two_places_with_those_who_stay(world: World) -> None:
+    ana, ben, chi, dan, eve = people = await group(world, "ben Acme", "chi ACME", "dan Acme", "eve Bolt")
+    await ana.says("/member role @ben coordinator")
+    await ana.says(f"{ELECT} per_organisation:2")
+    await stand(chi, dan, eve)
+    await world.passes(hours=1)
+    await dan.says("/join affiliation:Other")  # Too late.
+    await vote("chi > dan > eve", *people)
+    assert (await world.passes(hours=1)).outcome().startswith("Elected: chi and eve.")
+    assert "2 places at most" in (await ben.says("/poll P-2")).text
+
+
+async def test_no_name_breaks_the_ranking_and_it_has_room_for_25(world: World) -> None:
+    ana, *others = await group(world, "1", *(f"p{number}" for number in range(25)))
+    await ana.says(ELECT)
+    for person in others[:25]:
+        await world.sends(person.request('/member stand P-1 "Me"'))
+    assert "A ranking has room for 25." in (await others[25].says('/member stand "Me"')).text
+    assert "Rank answers" in (await world.passes(hours=1)).post()
+    assert (await ana.says("/poll P-2")).ok
+
+
+# Large ones
+
+
+async def large(world: World, voters: int, places: int) -> list[Actor]:
+    """The first eleven after the founder stand, and the vote is open."""
+    people = await group(world, *(f"m{number}" for number in range(1, voters)))
+    line = f'/member elect "Who steers?" facilitator seats:{places} until:"31 december 2028"'
+    assert (await people[0].says(line)).ok
+    for person in people[1:12]:
+        await world.sends(person.request('/member stand P-1 "Me"'))
+    assert f"0 of {voters} voted" in (await two_weeks_later(world)).post()
+    return people
+
+
+async def two_weeks_later(world: World) -> Heard:
+    """Without hundreds of daily messages, which other stories read."""
+    others = Prepared(sa.delete(TIMER).where(TIMER.c.kind != sa.literal("poll expire")))
+    await world.app.store.write(lambda tx: tx.write(others))
+    return await world.passes(days=14)
+
+
+async def cast(world: World, people: list[Actor], ballots: str) -> None:
+    rankings = [ranking for ranking, number in stored(ballots) for _ in range(number)]
+    for person, ranking in zip(people, rankings, strict=True):
+        answer = await world.sends(person.request(f'/vote P-2 "{ranking}"'))
+        assert isinstance(answer, Reply)
+        assert answer.why is None, ranking
+
+
+async def test_kubernetes_2023(world: World) -> None:
+    """712 could vote, 11 stood, 209 voted, and 4 were elected: D, F, J and K."""
+    people = await large(world, 712, 4)
+    await cast(world, people[:209], KUBERNETES[1]["ballots"])
+    assert "209 of 712 voted." in "".join((await two_weeks_later(world)).posts)
+    assert await roles(world, Role.FACILITATOR) == dict.fromkeys(("m4", "m6", "m10", "m11"), "2028")
+
+
+async def test_700_voters_a_tie_one_who_withdraws_and_one_who_leaves(world: World) -> None:
+    ana, *others = people = await large(world, 700, 3)
+    await cast(world, people[:350], "350*A>B>C>D>E>F>G>H>I>J>K")
+    assert (await others[0].says("/member withdraw")).ok
+    assert "No longer standing: m1 and m3." in (await others[2].says("/member leave")).post()
+    await cast(world, people[350:], "350*A>C>B>D>F>E>G>H>I>J>K")
+
+    tied = (await two_weeks_later(world)).outcome()
+    assert tied == "Tie. m5, m6. Elected already: m2 and m4. A draw decides."
+    assert await roles(world, Role.FACILITATOR) == {}
+    await ana.says('/poll P-2 draw "EuroMillions of friday"')
+    drawn = await ana.says(f'/poll P-2 draw "{NUMBERS}"')
+
+    lucky, unlucky = (f"m{each}" for each in order([NUMBERS], 11) if each in (5, 6))
+    assert f"Elected: m2, m4 and {lucky}." in drawn.text
+    assert await roles(world, Role.FACILITATOR) == dict.fromkeys(("m2", "m4", lucky), "2028")
+    await others[1].says("/member leave")
+    assert f"Next in the vote was {unlucky}." in (await ana.says("/inbox")).text
+
+
+async def test_a_draw_takes_two_of_one_organisation_at_most(world: World) -> None:
+    """RFC 8713, section 4.17."""
+    names = ("ben Acme", "chi Acme", "dan Acme", "eve Acme", "fay Bolt")
+    ana, *_ = await group(world, *names)
+    assert (await ana.says("/rota create facilitator every:monday")).ok
+    announced = await ana.says('/rota draw R-1 "EuroMillions of friday" per_organisation:2')
+    assert "Of one organisation: ben, chi, dan and eve." in announced.post()
+    assert not (await ana.says(f'/rota draw R-1 "{NUMBERS}" per_organisation:1')).ok
+    await ana.says(f'/rota draw R-1 "{NUMBERS}"')
+    plain = [*order([NUMBERS], 6)]
+    late = [number for number in plain if 2 <= number <= 5][2:]
+    assert plain[-2:] != late, "else this would prove nothing"
+    assert (await facts(world, "rota.drawn"))[0]["order"] == [
+        each for each in plain if each not in late
+    ] + late
