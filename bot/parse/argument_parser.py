@@ -519,7 +519,7 @@ class _Line:
         rest, loose = loose[end:], loose[:end]
         if rest and not placer.try_place(rest):
             loose = [*loose, *rest]
-        if len(loose) > 1:
+        if len(loose) > 1 and param.name != "list":  # A date at its end belongs to its last line.
             loose = placer.trim(loose) if first else placer.trim_end(loose)
         while len(loose) > first and loose[-1].name and is_name(loose[-1].name):
             self._left, loose = [loose[-1], *self._left], loose[:-1]

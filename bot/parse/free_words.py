@@ -173,8 +173,8 @@ class WordPlacer:
             sides = [
                 param for param in self._spec.params_that(takes_date) if begins(param) == (first in SINCE)
             ]
-            # `closes:friday by monday` says nothing of when a poll opens.
-            return self.only(takes_date, sides.__contains__) if sides else self.only(takes_date)
+            # `closes:friday by monday` says nothing of when a poll opens. `from monday` is no end of a term.
+            return self.only(takes_date, lambda each: each in sides if sides else each.name != "until")
         param = self.only(takes_date)
         if param is None or param.required or param.name in self._spec.command.form:
             return param

@@ -84,7 +84,7 @@ class TextTrimmer(WordPlacer):
         """Whether all words may be other values: `action @ben friday`, `object P-1 concern`."""
         typed = joined(words)
         if (self.free(takes_people) and people(words)[1]) or (self.free(takes_time) and is_time(typed)):
-            return True
+            return text.name != "list"  # `import Eve`
         return isinstance(text.kind, Lines) and self._for_choice(typed) is not None
 
     def trim(self, words: Sequence[Word]) -> Sequence[Word]:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-import random
+import random  # noqa: TID251 - with a seed
 
 import pytest
 
@@ -27,7 +27,17 @@ async def test_one_card_and_seven_days(world: World) -> None:
     await ben.presses("Propose somebody else")
     assert isinstance(world.answer, Form)
     assert (await ben.fills(world.answer)).ok
-    as_in_book("instead", world.card("instead of"), who="chi", who2="ben", n=0, m=6, k=3, id="P-1")
+    as_in_book(
+        "instead",
+        world.card("instead of"),
+        who="chi",
+        who2="ben",
+        closes="Tue 8 Dec, 09:00",
+        n=0,
+        m=6,
+        k=3,
+        id="P-1",
+    )
     for line in ("/poll P-1 close", '/poll P-1 cancel "No"', '/poll P-1 until "in 300 days" "Later"'):
         assert not (await chi.says(line)).ok
     await vote("yes", ben, dan, on="P-1")
@@ -68,6 +78,7 @@ async def test_who_coordinates_by_a_role_of_the_platform_stays_when_that_counts_
     ana, cho = (await group(world, "ben", "dan"))[0], world.person("cho")
     await cho.gets("@chairs")
     await ana.says("/member role @chairs coordinator")
+    await cho.says("/member away friday")
     await formed(world)
     assert "by the role @chairs" in (await ana.says('/member remove @cho "Coup"')).text
     assert (await ana.says("/member remove @chairs")).ok
@@ -120,8 +131,11 @@ async def test_no_coordinator_takes_the_place_of_another(world: World, seed: int
     await ana.says("/member import Chi")
     await world.person("chi").gets("@delegates")
     await ben.gets("@staff")
-    for line in ("add @delegates", "role @ben coordinator until:2026-12-02", "role @chi coordinator"):
-        assert (await ana.says(f"/member {line}")).ok
+    await ana.says("/member add @delegates")
+    await world.person("chi").says("/member away tomorrow")
+    for line in ("@ben coordinator until:2026-12-02", "@chi coordinator"):
+        heard = await ana.says(f"/member role {line}")
+        assert heard.ok, heard.text
     await formed(world)
     before = {seat.id: seat for seat in (await seats_of(world)).values() if seat.role is Role.COORDINATOR}
     del before[min(before)]

@@ -18,15 +18,16 @@ from tests.world import Actor, Heard, World
 ELECT = (
     '/member elect "Who coordinates in 2028?" coordinator seats:2 until:"31 december 2028" closes:"in 1 hour"'
 )
-NUMBERS = "3 7 21 30"
+NUMBERS = "3 7 21 31"
 
 
 async def group(world: World, *names: str) -> list[Actor]:
     """Ana coordinates. A name may have an organisation behind it: "ben Acme"."""
     ana = world.person("ana")
     assert (await ana.says("/group create Steering stakeholders:none")).ok
-    listed = " | ".join("@{},,,,{}".format(*name.partition(" ")[::2]) for name in names)
-    assert (await ana.says(f"/member import {listed}")).ok
+    lines = ["@{},,,,{}".format(*name.partition(" ")[::2]) for name in names]
+    for start in range(0, len(lines), 300):
+        assert (await ana.says(f"/member import {' | '.join(lines[start : start + 300])}")).ok
     return world.people("ana", *(name.partition(" ")[0] for name in names))
 
 
@@ -53,11 +54,20 @@ async def test_from_the_call_for_names_to_the_next_in_the_vote(world: World) -> 
     await ana.says('/member role @ben coordinator until:"31 january 2027"')
     await ana.says('/member role @eve coordinator until:"31 january 2027"')
     await ana.says('/member role @fay coordinator until:"30 june 2027"')
-    await ana.opens("/member elect")
-    as_in_book("election-window", world.answer)
+    as_in_book("election-window", await ana.opens("/member elect"))
     assert "These terms end with the result: ben and eve." in (await ana.says(ELECT)).text
     await stand(ben, chi, dan)
-    as_in_book("names", world.card("stand:"), who="ben", who2="chi", who3="dan", name="ana", k=3, id="P-1")
+    as_in_book(
+        "names",
+        world.card("stand:"),
+        who="ben",
+        who2="chi",
+        who3="dan",
+        name="ana",
+        closes="Tue 1 Dec, 10:00",
+        k=3,
+        id="P-1",
+    )
     assert "not over yet" in (await ana.says(ELECT)).text
 
     assert "Secret ballot" in (await world.passes(hours=1)).post()

@@ -2,20 +2,53 @@
 
 from __future__ import annotations
 
-from tests.adapters.web.site import Site, link_in
+from tests.adapters.web.site import Site, link_in, text_of
 from tests.adapters.web.test_invitations import HLA, KAJA, begun, letters
 from tests.stories.test_appointments import OPENSLIDES
 
 
 async def test_people_move_in_stand_vote_and_read_the_result(site: Site) -> None:
-    ana, world = await begun(site, ""), site.world
+    ana = await begun(site)
     await ana.says("/group set public:yes address:harmattan")
-    preview = (await ana.says(f"/member import {OPENSLIDES}")).text
+    window = await ana.opens(f"/member import {OPENSLIDES}")
+    preview = (await ana.fills(window, list=window.fields[0].value)).text
     assert "Kaja Petersen (coordinator, Pano)" in preview
     assert "The account of Old Account is deactivated." in preview
     await ana.presses("Send invitations")
-    came = await letters(site, days=2)
-    visitors = {address: site.visitor() for address in (KAJA, HLA)}
-    for address, visitor in visitors.items():
-        page = await visitor.reads(link_in(came[address]))
+    invited, visitor = await letters(site), site.visitor()
+    for address in (KAJA, HLA):
+        await visitor.presses("Yes", await visitor.reads(link_in(invited[address])))
+    await letters(site, days=8)
+
+    await ana.says('/member elect "Who leads in 2028?" until:2028-12-31 closes:"in 4 days"')
+    called = await letters(site, days=1)
+    for address in (KAJA, HLA):
+        assert "Who leads in 2028?" in text_of(called[address])
+        visitor = site.visitor()
+        print(text_of(called[address]))
+        page = await visitor.reads(link_in(called[address]))
         print(page.said)
+        form = await visitor.presses("Stand", page)
+        print(form.said)
+        assert "You stand" in (await visitor.presses("Stand", form, statement="For members only.")).said
+    public = (await site.visitor().reads("/harmattan/P-2")).said
+    print(public)
+    assert "2 people stand: Kaja Petersen and Hla" in public
+    assert "For members only." not in public
+
+    await site.world.passes(days=3)
+    asked = await letters(site, days=1)
+    for address in (KAJA, HLA):
+        visitor = site.visitor()
+        print(text_of(asked[address]))
+        page = await visitor.reads(link_in(asked[address]))
+        print(page.said)
+        form = await visitor.presses("Rank answers", page)
+        print(form.text[form.text.index("<main") :][:2500])
+        assert "is counted" in (await visitor.presses("Vote", form, **{"choice 1": "#2"})).said
+    await ana.says("/vote P-3 Hla")
+    told = await letters(site, days=4)
+    print(text_of(told[HLA]))
+    assert "coordinator until Sun 31 Dec 2028" in text_of(told[HLA])
+    assert "Elected: Hla" in (await site.visitor().reads("/harmattan/P-3")).said
+    assert "Hla, until Sun 31 Dec 2028" in (await site.visitor().reads("/harmattan")).said
