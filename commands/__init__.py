@@ -9,6 +9,7 @@ from commands import (
     decision,
     digest,
     election,
+    glossary,
     group,
     letter,
     meeting,
@@ -22,6 +23,9 @@ from commands import (
     reminder,
     report,
     rota,
+    token,
+    webhook,
+    words,
 )
 from storage.session import Session
 
@@ -30,6 +34,7 @@ FEATURES: tuple[Feature[Session], ...] = (
     privacy.feature,
     group.feature,
     charter.feature,
+    words.feature,
     member.feature,
     poll.feature,
     election.feature,
@@ -44,4 +49,7 @@ FEATURES: tuple[Feature[Session], ...] = (
     report.feature,
     record.feature,
     place.feature,
+    glossary.feature,
+    token.feature,
+    webhook.feature,
 )

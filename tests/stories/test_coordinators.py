@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-import random  # noqa: TID251 - with a seed
+from random import Random  # noqa: TID251 - the same orders in each run
 
 import pytest
 
@@ -126,7 +126,7 @@ TRIES = (
 @pytest.mark.parametrize("seed", range(4))
 async def test_no_coordinator_takes_the_place_of_another(world: World, seed: int) -> None:
     """Only Ana acts. Chi came by a role, and is called like somebody on the list."""
-    chance = random.Random(seed)
+    chance = Random(seed)
     ana, ben, *_ = await group(world, "ben", "dan", "eve")
     await ana.says("/member import Chi")
     await world.person("chi").gets("@delegates")

@@ -29,7 +29,7 @@ async def test_people_move_in_stand_vote_and_read_the_result(site: Site) -> None
         page = await visitor.reads(link_in(called[address]))
         print(page.said)
         form = await visitor.presses("Stand", page)
-        print(form.said)
+        print(form.text[form.text.index("<form") :][:900])
         assert "You stand" in (await visitor.presses("Stand", form, statement="For members only.")).said
     public = (await site.visitor().reads("/harmattan/P-2")).said
     print(public)
