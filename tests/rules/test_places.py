@@ -37,7 +37,7 @@ def test_those_are_elected_who_were(year: dict[str, Any]) -> None:
 
 
 def counted(ballots: str, drawn: tuple[int, ...] = (), **rules: Any) -> Elected:
-    usual = {"counting": Counting.SCHULZE, "places": 3}
+    usual: dict[str, Any] = {"counting": Counting.SCHULZE, "places": 3}
     return elect(Rules(Method.RANKED, **usual | rules), "ABCDE", 9, stored(ballots), drawn)
 
 
