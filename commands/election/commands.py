@@ -27,15 +27,15 @@ class Elected(StrEnum):
 
 
 class Elect(Command):
-    path = "member elect"
-    also = ("member election",)
+    path = "election open"
+    also = ("member elect", "election new", "election create")
     menu = Menu.MANAGE
     begins = (Begin(Text("Election"), Text("People stand, then members vote.")),)
     title, submit = Text("New election"), Text("Ask who stands")
     about = Text("Ask who stands, then let members vote")
     right = Right.FACILITATOR
     form = ("role", "seats", "closes")
-    example = Text('/member elect "Who coordinates in 2030?" coordinator seats:2 until:"31 december 2030"')
+    example = Text('/election open "Who coordinates in 2030?" coordinator seats:2 until:"31 december 2030"')
 
     question: Annotated[str, Line(about=Text("for what"), label=Text("Question"), most=200)]
     role: Annotated[
@@ -73,20 +73,21 @@ class Elect(Command):
 
 
 class Again(Command):
-    path = "member again"
+    path = "election again"
     about = Text("Ask again who stands")
     right = Right.FACILITATOR
-    example = "/member again P-1"
+    example = "/election again P-1"
 
     poll: Annotated[Poll, _poll]
 
 
 class Stand(Command):
-    path = "member stand"
+    path = "election stand"
+    also = ("member stand",)
     title = submit = Text("Stand")
     about = Text("Stand for election")
     right = Right.SEATED
-    example = Text('/member stand P-1 "I have led two drafting teams."')
+    example = Text('/election stand P-1 "I have led two drafting teams."')
 
     poll: Annotated[Poll, _poll]
     statement: Annotated[
@@ -101,13 +102,13 @@ class Stand(Command):
 
 
 class Withdraw(Command):
-    path = "member withdraw"
-    also = ("member stand down", "member stand aside")
+    path = "election withdraw"
+    also = ("election stand down", "member stand down", "member stand aside", "member withdraw")
     ends = True
     title = submit = Text("Stand no longer")
     about = Text("Take your name out of an election")
     right = Right.SEATED
-    example = "/member withdraw P-1"
+    example = "/election withdraw P-1"
 
     poll: Annotated[Poll, _poll]
 
@@ -120,10 +121,10 @@ class Step(StrEnum):
 
 
 class Follow(Command):
-    path = "member follow"
+    path = "election follow"
     about = Text("Let the next in the vote follow")
     right = Right.SEATED
-    example = "/member follow P-2 ask"
+    example = "/election follow P-2 ask"
 
     poll: Annotated[Poll, _poll]
     step: Annotated[
@@ -142,11 +143,12 @@ class Follow(Command):
 
 
 class Release(Command):
-    path = "member release"
+    path = "election release"
+    also = ("member release",)
     ends = True
     about = Text("Let go those whose term is over")
     right = Right.COORDINATOR
-    example = "/member release"
+    example = "/election release"
 
 
 class TermsEnd(Command):

@@ -9,21 +9,20 @@ from bot.rights import can_use
 from commands.election import names, views
 from commands.election.commands import Again
 from storage.polls import elections
-from storage.polls.elections import CALL, VOTE
 from storage.polls.polls import Poll
 from storage.session import Session
 
 
 def within(call: Call[Session], poll: Poll) -> RelatedDetails:
     """The public reads names and terms. Members also read what the candidates said."""
-    if poll.purpose not in (CALL, VOTE):
+    if poll.purpose not in (elections.CALL, elections.VOTE):
         return RelatedDetails()
     tx, election = call.tx, elections.by_key(call.tx, poll.subject)
     everybody, last = elections.candidates(tx, election.id), names.last_poll(tx, election.key)
     is_member, buttons = call.seat_or_none is not None, list[Button]()
     going = []
     if poll.ended_at is None:
-        result_at = poll.closes_at + (poll.closes_at - poll.opens_at) * (poll.purpose == CALL)
+        result_at = poll.closes_at + (poll.closes_at - poll.opens_at) * (poll.purpose == elections.CALL)
         going = names.ending(tx, election, result_at)
     if is_member and passes(names.may_stand, call, poll):
         mine = names.own(call, everybody)

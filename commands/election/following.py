@@ -16,7 +16,7 @@ from commands.poll.api import asking
 from storage import news, record
 from storage.groups import groups, seats
 from storage.polls import elections
-from storage.polls.elections import VOTE, Candidate, Election, Stage
+from storage.polls.elections import Candidate, Election, Stage
 from storage.polls.polls import Poll
 from storage.session import Session
 
@@ -43,7 +43,7 @@ def _holds(tx: Session, election: Election, candidate: Candidate) -> bool:
 
 def may_follow(call: Call[Session], poll: Poll) -> tuple[Candidate, Candidate]:
     """Raises Refusal."""
-    if poll.purpose != VOTE:
+    if poll.purpose != elections.VOTE:
         raise Refusal(Text("This poll is no election."))
     election = elections.by_key(call.tx, poll.subject)
     found = _vacancy(call.tx, election) if call.at < election.until else None

@@ -22,7 +22,7 @@ from commands.poll.api import asking
 from storage import news, record
 from storage.groups import groups, seats, terms
 from storage.polls import consequences, elections, polls
-from storage.polls.elections import CALL, VOTE, Candidate, Election, Stage
+from storage.polls.elections import Candidate, Election, Stage
 from storage.polls.polls import Poll, PollBase
 from storage.session import Session
 
@@ -51,7 +51,7 @@ def elect(call: Call[Session], command: Elect) -> Reply:
 
 def may_ask_again(call: Call[Session], poll: Poll) -> None:
     """Raises Refusal unless its election is over, and has filled no place."""
-    if poll.purpose not in (CALL, VOTE):
+    if poll.purpose not in (elections.CALL, elections.VOTE):
         raise Refusal(Text("This poll is no election."))
     last = last_poll(call.tx, poll.subject)
     if last.ended_at is None or consequences.waits_for_draw(call.tx, last):
@@ -64,7 +64,10 @@ def again(call: Call[Session], command: Again) -> Reply:
     """The same places and terms. People stand anew."""
     tx, poll = call.tx, command.poll
     may_ask_again(call, poll)
-    first, last = consequences.last_about(tx, CALL, poll.subject) or poll, last_poll(tx, poll.subject)
+    first, last = (
+        consequences.last_about(tx, elections.CALL, poll.subject) or poll,
+        last_poll(tx, poll.subject),
+    )
     election = elections.by_key(tx, poll.subject).model_copy(update={"key": call.key()})
     reply = _begin(call, election, first.question, call.at + AGAIN)
     polls.change(tx, last.id, failed_at=None)  # It is dealt with.
@@ -73,7 +76,9 @@ def again(call: Call[Session], command: Again) -> Reply:
 
 def last_poll(tx: Session, key: str) -> PollBase:
     """The vote of an election, or its call for names as long as there is no vote."""
-    poll = consequences.last_about(tx, VOTE, key) or consequences.last_about(tx, CALL, key)
+    poll = consequences.last_about(tx, elections.VOTE, key) or consequences.last_about(
+        tx, elections.CALL, key
+    )
     assert poll is not None, "an election begins with its call"
     return poll
 
@@ -89,7 +94,7 @@ def _begin(call: Call[Session], election: Election, question: str, closes: datet
         if other.role == election.role and (last.ended_at is None or consequences.waits_for_draw(tx, last)):
             text = Text("An election for this role is not over yet.")
             raise Refusal(text, buttons=(views.details_button(last),))
-    poll = asking.ask_for_names(call, question, closes, purpose=CALL, subject=election.key)
+    poll = asking.ask_for_names(call, question, closes, purpose=elections.CALL, subject=election.key)
     elections.add(tx, election)
     facts = {**terms.Position(election.gives, election.until).facts, "places": election.places}
     if election.per_organisation:
@@ -109,9 +114,9 @@ def ending(tx: Session, election: Election, at: datetime) -> list[seats.MemberSe
 
 
 def may_stand(call: Call[Session], poll: Poll) -> None:
-    if poll.purpose == VOTE:
+    if poll.purpose == elections.VOTE:
         raise Refusal(Text("The time for names is over."), buttons=(views.details_button(poll),))
-    if poll.purpose != CALL:
+    if poll.purpose != elections.CALL:
         raise Refusal(Text("This poll is no election."))
     asking.must_be_open(poll, call.at)
 
@@ -210,7 +215,7 @@ def stand_again(call: Call[Session], before: Mapping[str, Any]) -> Reply:
 def needs(call: Call[Session], election: Election) -> Iterable[Need]:
     """People without a chat see no card. So their inbox asks them."""
     tx, poll = call.tx, last_poll(call.tx, election.key)
-    if poll.purpose != CALL or poll.ended_at or call.account.platform != MAILED:
+    if poll.purpose != elections.CALL or poll.ended_at or call.account.platform != MAILED:
         return
     seat = seats.latest(tx, election.group_id, call.person.id or 0)
     if seat is None or not seat.is_present or seat.role.rank > election.gives.rank:

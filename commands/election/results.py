@@ -18,17 +18,17 @@ from storage.groups import seats, terms
 from storage.groups.seats import MemberSeat
 from storage.groups.terms import Position
 from storage.polls import elections
-from storage.polls.elections import CALL, VOTE, Candidate, Election, Stage
+from storage.polls.elections import Candidate, Election, Stage
 from storage.polls.polls import PollBase
 from storage.session import Session
 
 
 def poll_ended(call: Call[Session], event: asking.ConsequenceDue) -> None:
     poll = event.poll
-    if poll.purpose not in (CALL, VOTE) or event.ending is Ending.WITHDRAWN:
+    if poll.purpose not in (elections.CALL, elections.VOTE) or event.ending is Ending.WITHDRAWN:
         return
     election = elections.by_key(call.tx, poll.subject)
-    if poll.purpose == CALL:
+    if poll.purpose == elections.CALL:
         _open_vote(call, poll, election)
     elif event.ending is Ending.PASSED:
         _give_places(call, event, election)
@@ -51,7 +51,7 @@ def _open_vote(call: Call[Session], asked: PollBase, election: Election) -> None
         asking.open_binding_poll(
             call,
             asked.question if is_ranked else write(question, call.group.reader, PlainMarkup()),
-            purpose=VOTE,
+            purpose=elections.VOTE,
             subject=election.key,
             ranking=asking.as_answers([seat.name for seat in people]) if is_ranked else (),
             places=election.places,
@@ -142,7 +142,7 @@ def give_place(
 def _end_term(
     call: Call[Session], poll: PollBase, election: Election, seat: MemberSeat, candidate: Candidate | None
 ) -> None:
-    tx, after = call.tx, terms.after_term(seat)
+    tx, after = call.tx, Position.after_term(seat)
     terms.give(tx, seat, after, call.at)
     elections.settle_place(tx, seat.group_id, seat.number)
     if candidate is None:

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Mapping
 from datetime import datetime
 from typing import Any
 
-from bot.blocks import Block, Facts
+from bot.blocks import Block, Facts, button
 from bot.boundary import Reply
 from bot.commands import Need
 from bot.endings import changed_since, undo_step
@@ -16,6 +16,7 @@ from bot.refusals import Refusal
 from bot.reports import Item, ReportContext
 from bot.text import Text, Words
 from bot.text.phrases import lines, of_group
+from bot.text.seat_words import terms_ended
 from commands.election import views
 from commands.election.commands import Release, TermsEnd
 from commands.election.names import last_poll
@@ -37,7 +38,7 @@ def release(call: Call[Session], command: Release) -> Reply:
         raise Refusal(Text("No term is over."))
     before = []
     for seat in going:
-        after = terms.after_term(seat)
+        after = Position.after_term(seat)
         terms.guard(call, seat, after)
         terms.give(tx, seat, after, call.at)
         seq = _add_entry(call, "member.released", seat.number, after)
@@ -93,8 +94,15 @@ def needs(call: Call[Session]) -> Iterable[Need]:
         elected = _being_elected(tx, mine.id, call.at) if over else set()
         if over := [seat for seat in over if seat.role not in elected]:
             can_go = any(seat.role is not Role.COORDINATOR for seat in over)
-            buttons = (*((terms.release_button(mine.id),) if can_go else ()), views.elect_button(mine.id))
-            text = Text("{said} {sentence}", said=terms.ended(over), sentence=views.names(over))
+            buttons = (
+                *((button(Text("Let them go"), "election release", mine.id),) if can_go else ()),
+                views.elect_button(mine.id),
+            )
+            text = Text(
+                "{said} {sentence}",
+                said=terms_ended(seat.term_until for seat in over),
+                sentence=views.names(over),
+            )
             elsewhere = groups.elsewhere(tx, call.group_or_none, mine.id)
             yield Need(of_group(elsewhere, text), buttons, key=f"terms {mine.id}")
 
@@ -107,7 +115,7 @@ def _being_elected(tx: Session, group_id: int, at: datetime) -> set[Role]:
 
 def on_pinned_card(context: ReportContext[Session]) -> Iterable[Item]:
     if over := terms.over(context.tx, context.group.id, context.at):
-        yield Item(context.at, terms.ended(over))
+        yield Item(context.at, terms_ended(seat.term_until for seat in over))
 
 
 def on_group_page(call: Call[Session]) -> Iterable[Block]:
@@ -119,6 +127,6 @@ def on_group_page(call: Call[Session]) -> Iterable[Block]:
     if coordinators := seats.coordinators(tx, group.id):
         rows.append((Text("Who coordinates"), lines(*map(views.holder, coordinators))))
     if over := terms.over(tx, group.id, call.at):
-        rows.append((Text("Terms", context="of office"), terms.ended(over)))
+        rows.append((Text("Terms", context="of office"), terms_ended(seat.term_until for seat in over)))
     rows += ((Text("Places"), free) for free in places.free(tx, group.id, call.at))
     return (Facts(tuple(rows)),) if rows else ()

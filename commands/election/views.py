@@ -12,9 +12,9 @@ from bot.offers import undo
 from bot.people import Role
 from bot.text import Arg, At, Bold, Plural, Text, When, Words, listing, verbatim
 from bot.text.phrases import lines, of_group, said, sentence, who
-from bot.text.seat_words import role_words
-from storage.groups import terms
+from bot.text.seat_words import in_a_row, role_words, term_day
 from storage.groups.seats import MemberSeat
+from storage.groups.terms import Position
 from storage.polls.elections import Candidate, Election, Stage
 from storage.polls.polls import PollBase
 
@@ -36,19 +36,21 @@ def vote_button(poll: PollBase) -> Button:
 
 
 def again_button(poll: PollBase, label: Words = _AGAIN) -> Button:
-    return _button(poll, label, "member again")
+    return _button(poll, label, "election again")
 
 
 def stand_button(poll: PollBase, *, has_stood: bool = False) -> Button:
-    return _button(poll, Text("Edit statement") if has_stood else Text("Stand"), "member stand", window="yes")
+    return _button(
+        poll, Text("Edit statement") if has_stood else Text("Stand"), "election stand", window="yes"
+    )
 
 
 def withdraw_button(poll: PollBase) -> Button:
-    return _button(poll, Text("Stand no longer"), "member withdraw")
+    return _button(poll, Text("Stand no longer"), "election withdraw")
 
 
 def elect_button(group_id: int) -> Button:
-    return button(Text("New election"), "member elect", group_id)
+    return button(Text("New election"), "election open", group_id)
 
 
 def names(holders: Sequence[MemberSeat]) -> Words:
@@ -59,13 +61,13 @@ def names(holders: Sequence[MemberSeat]) -> Words:
 
 
 def place(election: Election) -> Words:
-    return Text("{role} until {day}", role=role_words(election.gives), day=terms.day(election.until))
+    return Text("{role} until {day}", role=role_words(election.gives), day=term_day(election.until))
 
 
 def holder(seat: MemberSeat) -> Words:
     if seat.term_until is None or seat.role is not Role.COORDINATOR:
         return who(seat.name)
-    return Text("{name}, until {day}", name=seat.name, day=terms.day(seat.term_until))
+    return Text("{name}, until {day}", name=seat.name, day=term_day(seat.term_until))
 
 
 # The election
@@ -112,7 +114,7 @@ def candidates(everybody: Sequence[Candidate], *, with_statements: bool, is_over
     for each in sorted(listed, key=lambda each: (not each.rank, each.rank)):
         notes: list[Arg] = [each.organisation] if each.organisation else []
         if each.term > 1:
-            notes.append(terms.in_a_row(each.term))
+            notes.append(in_a_row(each.term))
         if each.stage == Stage.WITHDREW or not (each.role or each.rank):
             notes.append(Text("no longer standing"))
         if each.stage == Stage.FOLLOWED:
@@ -155,8 +157,8 @@ def next_in_vote(poll: PollBase, leaver: Candidate, follower: Candidate, elsewhe
         name=Bold(follower.name),
     )
     buttons = (
-        _button(poll, Text("Ask {name}", name=follower.name), "member follow", step="ask"),
-        _button(poll, Text("Leave it free"), "member follow", step="free"),
+        _button(poll, Text("Ask {name}", name=follower.name), "election follow", step="ask"),
+        _button(poll, Text("Leave it free"), "election follow", step="free"),
     )
     return Need(of_group(elsewhere, text), buttons, key=f"{poll.key} {follower.participant}")
 
@@ -164,8 +166,8 @@ def next_in_vote(poll: PollBase, leaver: Candidate, follower: Candidate, elsewhe
 def asked_to_follow(poll: PollBase, election: Election, elsewhere: str) -> Need:
     text = Text("A place is free, and you were next in the vote: {place}.", place=Bold(place(election)))
     buttons = (
-        _button(poll, Text("Accept"), "member follow", step="accept"),
-        _button(poll, Text("Decline"), "member follow", step="decline"),
+        _button(poll, Text("Accept"), "election follow", step="accept"),
+        _button(poll, Text("Decline"), "election follow", step="decline"),
     )
     return Need(of_group(elsewhere, text), buttons, names=True, key=f"{poll.key} follow")
 
@@ -182,7 +184,7 @@ def released(
         (Role.MEMBER, Text("Members from now on:")),
         (Role.OBSERVER, Text("Observers from now on:")),
     ):
-        if some := [seat for seat in going if terms.after_term(seat).role is role]:
+        if some := [seat for seat in going if Position.after_term(seat).role is role]:
             texts.append(Text("{label} {names}", label=Bold(label), names=names(some)))
     if staying:
         return Reply.of(lines(*texts, stay(staying)), *back, elect_button(group_id))

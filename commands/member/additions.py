@@ -7,7 +7,7 @@ from dataclasses import replace
 from typing import Any
 
 from bot.addresses import AccountRef
-from bot.blocks import Block, Buttons, Paragraph
+from bot.blocks import Block, Buttons, Paragraph, button
 from bot.boundary import Form, Reply, UnreadReason, UserGroup
 from bot.commands import Named
 from bot.feature import Call, MembersChanged
@@ -15,6 +15,7 @@ from bot.people import Role, higher
 from bot.place_events import RoleFollowed
 from bot.refusals import Refusal, Why, malformed
 from bot.text import Text
+from bot.text.seat_words import terms_ended
 from commands.member import changes
 from commands.member.changes import WantedSeat
 from commands.member.commands import STAKEHOLDER, Add
@@ -169,7 +170,14 @@ def coming(
 def release_offer(call: Call[Session]) -> tuple[Block, ...]:
     """After new dates: one press lets go those whose term is over."""
     over = terms.to_release(call.tx, call.group.id, call.at)
-    return (Paragraph(terms.ended(over)), Buttons((terms.release_button(call.group.id),))) if over else ()
+    return (
+        (
+            Paragraph(terms_ended(seat.term_until for seat in over)),
+            Buttons((button(Text("Let them go"), "election release", call.group.id),)),
+        )
+        if over
+        else ()
+    )
 
 
 def give_seat(

@@ -116,7 +116,7 @@ def carry_out(call: Call[Session], event: asking.ConsequenceDue) -> None:
     if seat is not None and seat.role is not Role.COORDINATOR:
         seat = None  # They have stepped down meanwhile.
     rest = seat.term_until if seat and seat.term_until and seat.term_until > call.at else None
-    changed = [(seat, terms.after_term(seat))] if seat else []
+    changed = [(seat, Position.after_term(seat))] if seat else []
     if follower.role is not Role.COORDINATOR:
         changed.append((follower, Position(Role.COORDINATOR, rest, follower.votes)))
     for each, new in changed:

@@ -11,9 +11,9 @@ from commands.objection.commands import LIVE, Kind, State
 from commands.poll.api import voting
 from commands.poll.api.voting import guests
 from storage.groups import seats
-from storage.polls import objections, pending_outcomes, polls
+from storage.polls import elections, objections, pending_outcomes, polls
 from storage.polls.objections import Objection
-from storage.polls.polls import NAMES, Poll, is_letter
+from storage.polls.polls import Poll, is_letter
 from storage.session import Session
 
 
@@ -29,7 +29,7 @@ def may_raise(call: Call[Session], poll: Poll, kind: Kind) -> None:
 
 def may_comment_on(call: Call[Session], poll: Poll) -> None:
     """Also while somebody has to declare the outcome, which waits for the answer. Letters are signed or not."""
-    if poll.method == NAMES:
+    if poll.purpose == elections.CALL:
         raise Refusal(Text("People can stand until {closes}. Then members vote.", closes=At(poll.closes_at)))
     if is_letter(poll.method):
         raise Refusal(Text("Nobody comments on a letter: everybody can sign it."))

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Iterable, Mapping
+from contextlib import suppress
 from dataclasses import replace
 from datetime import datetime, timedelta
 from hashlib import sha256
@@ -32,6 +33,7 @@ from commands.report.show import period_of, written
 from commands.report.views import Written
 from storage import digests, news, outbox, record, reports
 from storage.digests import Digest
+from storage.family import OtherGroup
 from storage.groups import groups, page, people, seats
 from storage.session import Session
 
@@ -118,10 +120,10 @@ def _read_receiver(call: Call[Session], typed: str, before: str) -> str:
     if typed == _receiver_name(call.tx, before):
         return before
     if "@" not in typed.lstrip("@"):
-        own = {each.id for each in groups.groups_of(call.tx, call.person.id or 0)} - {call.group.id}
-        for other in groups.called(call.tx, typed):
-            if other.id in own:
-                return other.key
+        with suppress(Refusal):  # It goes to their channel, which is not for strangers.
+            other: OtherGroup = call.registry.records["other group"].find(call, typed, False)
+            if other.is_close:
+                return other.group.key
         raise malformed("receiver", Text("There is no such group."))
     if call.web is None or not call.web.mails:
         raise malformed("receiver", Text("This server cannot send e-mail yet. Ask the person who runs it."))

@@ -5,17 +5,16 @@ A term is one date on a seat. The date alone ends nothing: somebody follows, or 
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from datetime import UTC, datetime, time, timedelta
 from typing import Final, Protocol
 from zoneinfo import ZoneInfo
 
-from bot.blocks import Button, button
+from bot.blocks import Button
 from bot.frozen import frozen
 from bot.people import Group, Person, Role, Stage
 from bot.record.chain import Canonical
 from bot.refusals import malformed, not_allowed
-from bot.text import Day, Plural, Text, Words
+from bot.text import Text
 from storage import outbox
 from storage.db.transaction import Transaction
 from storage.groups import marks, page, presence, seats
@@ -24,7 +23,7 @@ from storage.groups.tables import COORDINATES, SEAT, in_own_groups, is_sitting
 
 SOON: Final = timedelta(days=90)
 """A term that ends within this time is up for election, and a new date for it begins the next term."""
-ENDS: Final = "member terms"
+ENDS: Final = "election terms"
 """A timer of a group: terms have ended."""
 
 _holder = SEAT.alias("holder")
@@ -39,6 +38,11 @@ class Position:
     role: Role
     until: datetime | None = None
     votes: bool = True
+
+    @staticmethod
+    def after_term(seat: MemberSeat) -> Position:
+        """What somebody is once their term has ended. Staff had no vote, and get none."""
+        return Position(Role.MEMBER if seat.role.rank > Role.MEMBER.rank and seat.votes else Role.OBSERVER)
 
     @property
     def facts(self) -> dict[str, Canonical]:
@@ -146,11 +150,6 @@ def carry_over(tx: Transaction, ended: MemberSeat, kept: MemberSeat) -> None:
         seats.change(tx, kept.id, role=ended.role.value, term_until=ended.term_until, terms=ended.terms)
 
 
-def after_term(seat: MemberSeat) -> Position:
-    """What somebody is once their term has ended. Staff had no vote, and get none."""
-    return Position(Role.MEMBER if seat.role.rank > Role.MEMBER.rank and seat.votes else Role.OBSERVER)
-
-
 def over(tx: Transaction, group_id: int, at: datetime) -> list[MemberSeat]:
     """Those whose term is over, and whom nobody has followed yet."""
     return [seat for seat in seats.with_term(tx, group_id) if seat.term_until and seat.term_until < at]
@@ -159,30 +158,3 @@ def over(tx: Transaction, group_id: int, at: datetime) -> list[MemberSeat]:
 def to_release(tx: Transaction, group_id: int, at: datetime) -> list[MemberSeat]:
     """The same without coordinators, who stay until members have voted."""
     return [seat for seat in over(tx, group_id, at) if seat.role is not Role.COORDINATOR]
-
-
-# In words
-
-
-def release_button(group_id: int) -> Button:
-    return button(Text("Let them go"), "member release", group_id)
-
-
-def day(until: datetime) -> Day:
-    """The last day of a term."""
-    return Day(until, "UTC")
-
-
-def ended(holders: Sequence[MemberSeat]) -> Words:
-    """Of seats whose term is over, the first to end first."""
-    first, last = holders[0].term_until, holders[-1].term_until
-    assert last is not None
-    if first != last:
-        return Plural("{n} term has ended.", "{n} terms have ended.", n=len(holders))
-    return Plural("{n} term ended {day}.", "{n} terms ended {day}.", n=len(holders), day=day(last))
-
-
-def in_a_row(number: int) -> Words:
-    """Which term it is, from the second on."""
-    named = {2: Text("second term"), 3: Text("third term"), 4: Text("fourth term")}
-    return named.get(number) or Text("term number {n}", n=number)

@@ -113,7 +113,7 @@ TRIES = (
     "/member replace @{other}",
     '/member elect "Who?" seats:2 until:2031-12-31 closes:"in 1 minute"',
     '/member stand "Me"',
-    "/member follow ask",
+    "/election follow ask",
     "/vote P-{poll} yes",
     "/poll P-{poll} close",
     '/poll P-{poll} cancel "Again"',

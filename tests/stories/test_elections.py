@@ -90,10 +90,10 @@ async def test_from_the_call_for_names_to_the_next_in_the_vote(world: World) -> 
 
     assert (await chi.says("/member leave")).ok
     assert "Next in the vote was dan." in (await ana.says("/inbox")).text
-    assert not (await dan.says("/member follow P-2 accept")).ok, "nobody has asked him"
-    assert not (await dan.says("/member follow P-2 ask")).ok
+    assert not (await dan.says("/election follow P-2 accept")).ok, "nobody has asked him"
+    assert not (await dan.says("/election follow P-2 ask")).ok
     assert (await ana.presses("Ask dan")).ok
-    assert not (await eve.says("/member follow P-2 accept")).ok
+    assert not (await eve.says("/election follow P-2 accept")).ok
     await dan.says("/inbox")
     assert (await dan.presses("Accept")).ok
     assert (await roles(world, Role.COORDINATOR))["dan"] == "2028"

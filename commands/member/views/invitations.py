@@ -13,10 +13,9 @@ from bot.offers import EDIT, NO, VOTE, YES
 from bot.people import Group, Invitation, Role
 from bot.text import Arg, Bold, Day, Plural, Text, Usual, Words, verbatim
 from bot.text.phrases import lines
-from bot.text.seat_words import capital, role_words, stakeholder_words
+from bot.text.seat_words import capital, role_words, stakeholder_words, term_day
 from commands.member.changes import WantedSeat
 from commands.member.views.members import some
-from storage.groups import terms
 from storage.groups.seats import MemberSeat
 from storage.polls.polls import Poll
 
@@ -102,7 +101,7 @@ def _described(each: Invited) -> Words:
         notes.append(Bold(role_words(wish.role)))
     notes += filter(None, (wish.affiliation, wish.region))
     if wish.until is not None:
-        notes.append(Text("until {day}", day=terms.day(wish.until)))
+        notes.append(Text("until {day}", day=term_day(wish.until)))
     if not notes:
         return verbatim(each.name)
     return Text("{name} ({note})", name=each.name, note=reduce(_after_comma, notes))
@@ -132,7 +131,7 @@ def _table(invited: Sequence[Invited]) -> Table:
         columns[Text("Organisation")] = [verbatim(each.affiliation) for each in wishes]
     if any(each.until for each in wishes):
         columns[Text("Until")] = [
-            Text("{day}", day=terms.day(each.until) if each.until else "") for each in wishes
+            Text("{day}", day=term_day(each.until) if each.until else "") for each in wishes
         ]
     return Table(tuple(columns), tuple(zip(*columns.values(), strict=True)))
 

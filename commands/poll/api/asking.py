@@ -21,8 +21,9 @@ from bot.refusals import Refusal
 from bot.text import Text, Words
 from commands.poll.asking import calls
 from commands.poll.asking.budgets import must_have_poll_left
+from commands.poll.asking.changes import keep_open_for_edit, leave_time, may_amend, reword_part
 from commands.poll.asking.charter_limits import bounds_of, lacks, terms_of
-from commands.poll.asking.opening import must_be_new, open_for
+from commands.poll.asking.opening import must_be_new, open_for, rules_of_calls
 from commands.poll.asking.validate import draft
 from commands.poll.commands import Call as CallForConsensus
 from commands.poll.commands import Open
@@ -54,19 +55,24 @@ __all__ = [
     "as_answers",
     "ask_for_names",
     "call_agreed",
+    "call_for",
     "can_be_secret",
     "canonical",
     "explain",
     "find_time",
     "found_time",
+    "keep_open_for_edit",
     "lacks",
+    "leave_time",
     "loosened",
+    "may_amend",
     "method_text",
     "must_be_open",
     "must_have_poll_left",
     "needed_in",
     "open_binding_poll",
     "refresh_card",
+    "reword_part",
     "source_of",
     "terms_of",
     "threshold_text",
@@ -161,6 +167,17 @@ def was_undone(tx: Session, poll: PollBase) -> bool:
     """Whether it was taken back before anybody voted."""
     changes = polls.changes(tx, poll.id)
     return poll.state == State.WITHDRAWN and bool(changes) and changes[-1].kind == ChangeKind.UNDONE
+
+
+def call_for(call: Call[Session], proposal: str, lasts: timedelta, *, purpose: str, subject: str) -> Reply:
+    """Posts a call for consensus with a consequence, which comes as for `open_binding_poll`. It binds only if the
+    group's calls do. Returns what the person who asked reads. Raises Refusal."""
+    must_have_poll_left(call)
+    closes = call.at + max(lasts, bounds_of(call.tx, call.group.id, "", []).terms.minimum or lasts)
+    ready = draft(call, Open(question=proposal, method=rules_of_calls(call).method, closes=closes))
+    rules = json.dumps(replace(read_rules(ready.poll.rules), declared=False).to_json())
+    poll = ready.poll.model_copy(update={"purpose": purpose, "subject": subject, "rules": rules})
+    return Reply(card.posted(details_of(call.tx, open_for(call, replace(ready, poll=poll)), call.group)))
 
 
 @frozen

@@ -55,7 +55,7 @@ def draft(call: Call[Session], command: Open, *, decides: bool = False) -> Draft
     """Raises Refusal with everything that is wrong with what was asked. `decides`: it has a
     consequence. So it binds, votes alone decide it, and its feature says how a ranking is counted."""
     if command.method is Method.NAMES and not decides:
-        elect = button(Text("New election"), "member elect", call.group.id)
+        elect = button(Text("New election"), "election open", call.group.id)
         raise Refusal(Text("To ask who stands, begin an election."), buttons=(elect,))
     faults: list[Fault] = []
     command = _simplified(call, command, faults)

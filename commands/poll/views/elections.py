@@ -8,9 +8,9 @@ from dataclasses import replace
 from bot.blocks import Button, Tone
 from bot.text import Bold, Plural, Text, When, Words, listing
 from bot.text.phrases import sentence, who
+from bot.text.seat_words import term_day
 from commands.poll.values import Outcome
 from commands.poll.views import words
-from storage.groups import terms
 from storage.polls.elections import Candidate, Election, Stage
 from storage.polls.polls import PollBase
 
@@ -18,7 +18,7 @@ THEN = Text("Then members vote.")
 
 
 def stand_button(poll: PollBase) -> Button:
-    return words.button(poll, Text("Stand"), "member stand", window="yes")
+    return words.button(poll, Text("Stand"), "election stand", window="yes")
 
 
 def who_stands(candidates: Sequence[Candidate]) -> Words:
@@ -59,7 +59,7 @@ def of_vote(by_votes: Outcome, election: Election, candidates: Sequence[Candidat
     won = sorted((each for each in candidates if each.stage == Stage.ELECTED), key=lambda each: each.rank)
     if not won:
         return Outcome(Text("Nobody was elected"), Text("The vote has ended."), Tone.NOT, adopted=False)
-    said: list[Words] = [Text("Until {day}.", day=terms.day(election.until))]
+    said: list[Words] = [Text("Until {day}.", day=term_day(election.until))]
     if gone := [who(each.name) for each in candidates if each.term_ended]:
         said.append(
             Plural(

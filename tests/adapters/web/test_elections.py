@@ -29,8 +29,9 @@ async def test_people_move_in_stand_vote_and_read_the_result(site: Site) -> None
         page = await visitor.reads(link_in(called[address]))
         print(page.said)
         form = await visitor.presses("Stand", page)
-        print(form.text[form.text.index("<form") :][:900])
-        assert "You stand" in (await visitor.presses("Stand", form, statement="For members only.")).said
+        assert (
+            "You stand" in (await visitor.presses("Stand", form, **{"f-statement": "For members only."})).said
+        )
     public = (await site.visitor().reads("/harmattan/P-2")).said
     print(public)
     assert "2 people stand: Kaja Petersen and Hla" in public
@@ -45,7 +46,7 @@ async def test_people_move_in_stand_vote_and_read_the_result(site: Site) -> None
         print(page.said)
         form = await visitor.presses("Rank answers", page)
         print(form.text[form.text.index("<main") :][:2500])
-        assert "is counted" in (await visitor.presses("Vote", form, **{"choice 1": "#2"})).said
+        assert "is counted" in (await visitor.presses("Vote", form, **{"f-choice 1": "#2"})).said
     await ana.says("/vote P-3 Hla")
     told = await letters(site, days=4)
     print(text_of(told[HLA]))
