@@ -23,6 +23,8 @@ def upgrade() -> None:
     hosts_forget()
     groups_ask_each_other()
     rotation_among_people()
+    terms_and_places()
+    elections()
 
 
 def one_card_for_a_meeting() -> None:
@@ -225,3 +227,42 @@ def groups_ask_each_other() -> None:
         sqlite_autoincrement=True,
     )
     op.create_index("ix_request_step_request_id", "request_step", ["request_id"])
+
+
+def elections() -> None:
+    op.create_table(
+        "election",
+        sa.Column("id", sa.Integer(), nullable=False),
+        sa.Column("key", sa.String(), nullable=False),
+        sa.Column("group_id", sa.Integer(), nullable=False),
+        sa.Column("role", sa.String(), nullable=False),
+        sa.Column("places", sa.Integer(), nullable=False),
+        sa.Column("until", UtcDateTime(), nullable=False),
+        sa.Column("per_organisation", sa.Integer(), nullable=False),
+        sa.ForeignKeyConstraint(["group_id"], ["group.id"], name=op.f("fk_election_group_id_group")),
+        sa.PrimaryKeyConstraint("id", name=op.f("pk_election")),
+        sa.UniqueConstraint("key", name=op.f("uq_election_key")),
+        sqlite_autoincrement=True,
+    )
+    op.create_index("ix_election_until", "election", ["group_id", "until"])
+    numbers = ("election_id", "participant", "group_id", "term", "option", "rank")
+    op.create_table(
+        "candidate",
+        *(sa.Column(name, sa.Integer(), nullable=False) for name in numbers),
+        *(sa.Column(name, sa.String(), nullable=False) for name in ("stage", "statement", "organisation")),
+        *(sa.Column(name, sa.Boolean(), nullable=False) for name in ("has_place", "term_ended")),
+        sa.Column("at", UtcDateTime(), nullable=False),
+        sa.ForeignKeyConstraint(
+            ["election_id"], ["election.id"], name=op.f("fk_candidate_election_id_election")
+        ),
+        sa.PrimaryKeyConstraint("election_id", "participant", name=op.f("pk_candidate")),
+    )
+    op.create_index("ix_candidate_group_id", "candidate", ["group_id"])
+    op.add_column("rota", sa.Column("draw_limit", sa.Integer(), server_default=sa.text("0"), nullable=False))
+    op.add_column("rota", sa.Column("draw_together", sa.String(), server_default="", nullable=False))
+
+
+def terms_and_places() -> None:
+    op.add_column("seat", sa.Column("term_until", UtcDateTime(), nullable=True))
+    op.add_column("seat", sa.Column("terms", sa.Integer(), server_default=sa.text("0"), nullable=False))
+    op.add_column("stakeholder", sa.Column("places", sa.String(), server_default="", nullable=False))
