@@ -21,7 +21,7 @@ from bot.refusals import Fault, Refusal
 from bot.text import Text
 from bot.text.catalog import translate
 from commands.poll import commands
-from commands.poll.asking import charter_limits, edits, mentions
+from commands.poll.asking import charter_limits, edits, mentions, page_forms
 from commands.poll.asking.budgets import must_have_poll_left
 from commands.poll.asking.listed_answers import listed_answers
 from commands.poll.asking.repeating import begin, next_times, resumed
@@ -35,7 +35,7 @@ from commands.poll.rules.part_lists import PartText
 from commands.poll.rules.terms import KeptPlaces, RollSize, Rules, roll_total
 from commands.poll.rules.turnout import awaits_invited
 from commands.poll.values import CARD, REMINDER, TELL_BEFORE, State, Visibility
-from commands.poll.views import card
+from commands.poll.views import card, page
 from commands.poll.views import everybody as everybody_views
 from commands.poll.views.words import button
 from commands.poll.voting.eligibility import add_substitutes
@@ -90,7 +90,7 @@ def open_poll(call: Call[Session], command: Open, **more: int | str) -> Reply:
     is_proposal = series is None and poll.method != Method.AVAILABILITY
     for question in call.emit(ProposalPosted(poll.id)) if is_proposal else ():
         posted += Paragraph(question), Buttons((button(poll, Text("Answer"), "words answer"),))
-    return Reply(posted)
+    return Reply(posted, entry=page.entry(poll))
 
 
 def must_be_new(tx: Session, new: Poll, *, again: bool) -> None:
@@ -147,6 +147,8 @@ def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
             field = replace(field, hint=None)  # It says that no reply counts as agreement.
         return replace(field, value=field.value or old.get(field.name, ""))
 
+    if call.account.platform == MAILED and form.path in (Open.path, commands.Call.path):
+        form = page_forms.for_page(call, known, form)
     return mentions.offered(call, form.map_fields(filled))
 
 
@@ -160,6 +162,8 @@ def _with_parts(call: Call[Session], form: Form, like: Poll | None) -> Form:
     field = Field(
         "parts", param.kind.label or param.kind.about, Input.LONG, hint=hint, value=text, most=param.kind.most
     )
+    if any(each.name == "parts" for each in form.fields):  # It comes back with what was typed.
+        return form
     others = [each for each in form.fields if not text or each.name not in ("options", "method")]
     return replace(form, fields=(*others[:1], field, *others[1:]))
 
