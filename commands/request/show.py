@@ -47,9 +47,9 @@ def _buttons(call: Call[Session], request: Request) -> list[Button]:
 
 def show(call: Call[Session], command: Show) -> Reply:
     request = command.request
-    return Reply(
-        views.shown(read(call, request, with_steps=True), _buttons(call, request), is_page=call.is_page)
-    )
+    seen = read(call, request, with_steps=True)
+    blocks = views.shown(seen, _buttons(call, request), is_page=call.is_page)
+    return Reply(blocks, entry=views.entry(seen) if call.is_page else None)
 
 
 def _listed(call: Call[Session], *, is_open: bool, most: int, skip: int = 0) -> list[Request]:
