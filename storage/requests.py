@@ -223,6 +223,14 @@ def listed(
     return query.order_by(*order).limit(most).offset(skip)
 
 
+@rows(Request)
+def asked_since(group_id: int, changed_after: datetime) -> Statement:
+    """Those that the group asks, and that have changed since then."""
+    either = SIDE.c.is_open.in_([sa.true(), sa.false()])  # For the index.
+    own = SIDE.c.group_id == group_id, REQUEST.c.asker_id == group_id
+    return _REQUESTS.where(*own, either, SIDE.c.changed_at > changed_after).order_by(SIDE.c.number)
+
+
 @rows(OwnRequest)
 def for_person(person_id: int, is_open: bool, changed_after: datetime = ALWAYS) -> Statement:
     """In all their groups, by date."""

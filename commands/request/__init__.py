@@ -59,6 +59,7 @@ feature = Feature[Session](
         sought=(requests.WAITING,),
         lines={Section.WORK: show.work},
         page=show.on_group_page,
+        news=show.answers,
     ),
     # None is a `PublicEntry`: they have the words of other groups.
     entries={

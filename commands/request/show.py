@@ -9,18 +9,19 @@ from bot.blocks import Block, Button, Paragraph, button
 from bot.boundary import Reader, Reply, View
 from bot.commands import Need
 from bot.feature import Call, MessageContext
+from bot.news import News
 from bot.offers import next_page
 from bot.parse.spec import spec_of
-from bot.reports import Item, ReportContext
+from bot.reports import Item, ReportContext, Section
 from bot.rights import can_use
-from bot.text import Text
+from bot.text import Text, verbatim
 from bot.text.phrases import of_group
 from commands.request import views
 from commands.request.commands import Ask, List, Show
 from commands.request.lookup import read, reading
 from commands.request.rules import NEAR, WEEK, Kind
 from storage import requests
-from storage.groups import groups, people
+from storage.groups import groups, people, seats
 from storage.requests import OwnRequest, Request, Status
 from storage.session import Session
 
@@ -91,11 +92,8 @@ def work(context: ReportContext[Session]) -> Iterable[Item]:
     """For the pinned card. Strangers do not get onto it, and an offer has its own card."""
     for request in requests.listed(context.tx, context.group.id, True, ON_CARD):
         if request.owes_answer and not request.is_unknown:
-            opens = views.button(request, views.label(request), Show.path)
             text = views.on_card(reading(context.tx, request, context.at))
-            yield Item(
-                request.due_at, text, (opens,), urgent=request.is_late(context.at), about=request.short
-            )
+            yield Item(request.due_at, text, urgent=request.is_late(context.at), about=request.short)
 
 
 # What waits
@@ -151,6 +149,28 @@ def _need(call: Call[Session], request: OwnRequest) -> Need | None:
     key = request.key if owes or judges else f"{request.key} {group_id}"
     names = owes and not request.is_unknown
     return Need(of_group(elsewhere, text), shown, due=due, names=names, key=key)
+
+
+def answers(context: ReportContext[Session]) -> Iterable[News]:
+    """What the channel is told, for members without a chat. For facilitators it waits in the inbox instead."""
+    tx, group_id = context.tx, context.group.id
+    changed = requests.asked_since(tx, group_id, context.since)
+    if not changed or any(seat.person_id == context.person for seat in seats.facilitators(tx, group_id)):
+        return
+    for request in changed:
+        seen = reading(tx, request, context.at, with_steps=True)
+        for told in seen.steps:
+            if (
+                told.step.kind == Kind.ANSWERED
+                and told.step.at > context.since
+                and told.step.group_id != group_id
+            ):
+                title, line = verbatim(seen.brief), views.step_line(seen, told)
+                yield News(
+                    key=f"{request.key}/{told.step.id}", at=told.step.at, title=title, subject=title, gist=line,
+                    blocks=(Paragraph(line),), button=views.details(request), group=group_id, short=request.short,
+                    brief=line, section=Section.WORK,
+                )  # fmt: skip
 
 
 # In channels

@@ -80,6 +80,7 @@ def take(
         if not ((is_own and call.seat_or_none) or leaves or only_looks):
             _tell(call, now, side)
     if kind is Kind.ANSWERED and group_id != request.asker_id:
+        news.note_by_mail(tx, request.asker_id, call.at)
         for home in groups.homes(tx, request.asker_id):
             outbox.post_card(tx, ANSWER, f"{request.key}/{step_id}", home, call.at)
     return _follow_up(call, now)

@@ -59,6 +59,8 @@ async def test_all_three_pages_tell_the_same(site: Site) -> None:
     form = await kaja.presses("Answer", await kaja.reads(link_in(to_kaja(site, "Which rules?"))))
     assert "Answer sent" in (await kaja.presses("Send answer", form, **{"f-text": "Only for a year"})).said
     await does(ana, "/request accept Q-1")
+    await world.passes(days=4)
+    assert to_kaja(site, "Advisers answered. Only for a year"), "she is a member of the Council, too"
 
     addresses = ("council", "drafting-team", "advisers")
     (told,) = {story(await anybody.reads(f"/{address}/Q-1")) for address in addresses}
