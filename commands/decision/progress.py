@@ -252,6 +252,11 @@ def action_changed(call: Call[Session], event: ActionChanged) -> None:
         _plan(call, whole, is_answered=False)
 
 
+def _is_asked_about(whole: Decision, history: History, now: Progress) -> bool:
+    """A decision without parts may need no work, so it counts only once somebody has followed it up."""
+    return whole.is_in_force and now.is_open and (bool(history.titles) or now.is_followed)
+
+
 def _plan(call: Call[Session], whole: Decision, *, is_answered: bool = True) -> Progress:
     """Facilitators are asked at once where the last action of a part is done, and else a quarter after their last
     word."""
@@ -260,7 +265,7 @@ def _plan(call: Call[Session], whole: Decision, *, is_answered: bool = True) -> 
     now = history.progress(call.at)
     due_at = (now.updated_at or whole.decided_at) + FOLLOW_UP_EVERY
     outbox.cancel_timers(call.tx, Ask.path, whole.key)
-    if not now.is_open or not whole.is_in_force or not (history.titles or now.is_followed):
+    if not _is_asked_about(whole, history, now):
         progress.ask(call.tx, whole.id, None)
         return now
     if any(part.may_be_done for part in now.parts.values()):
@@ -275,7 +280,10 @@ def ask(call: Call[Session], command: Ask) -> Reply:
     """A quarter has passed without a word."""
     whole = command.decision
     is_closed = people.group_of(call.tx, whole.group_id).stage is Stage.CLOSED
-    if not is_closed and whole.is_in_force and history_of(call.tx, whole).progress(call.at).is_open:
+    history = history_of(call.tx, whole)
+    if is_closed or not _is_asked_about(whole, history, history.progress(call.at)):
+        progress.ask(call.tx, whole.id, None)
+    else:
         _ask(call, whole, again=True)
         outbox.add_timer(call.tx, Ask.path, whole.key, call.at + FOLLOW_UP_EVERY)
     return Reply(())
@@ -296,7 +304,7 @@ def questions(call: Call[Session]) -> Iterable[Need]:
     for whole in progress.to_follow_up(call.tx, call.person.id, MOST_ASKED):
         history = history_of(call.tx, whole)
         now = history.progress(call.at)
-        if whole.is_in_force and now.is_open:
+        if _is_asked_about(whole, history, now):
             yield views.question(
                 whole, history, now, groups.elsewhere(call.tx, call.group_or_none, whole.group_id)
             )
@@ -312,11 +320,10 @@ def _in_period(context: ReportContext[Session]) -> Iterable[tuple[Decision, Outc
         assert row.decision is not None
         history = history_of(tx, row.decision)
         then = history.progress(context.until)
-        fell = row.decision.changed_at if not row.decision.is_in_force else None
+        if not row.decision.is_in_force and row.decision.changed_at <= context.until:
+            then = Progress(context.until, {})  # Nobody carries out what was replaced or set aside.
         has_changed = any(context.since < step.at <= context.until for step in history.steps)
-        is_worked_on = then.is_followed and (
-            has_changed or (then.is_open and (not fell or fell > context.until))
-        )
+        is_worked_on = then.is_followed and (has_changed or then.is_open)
         if row.decision.decided_at > context.since or is_worked_on:
             yield row.decision, results.outcome_of(tx, row, public=public), then
 

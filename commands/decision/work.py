@@ -152,7 +152,7 @@ class Progress:
     @property
     def is_followed(self) -> bool:
         """Whether anybody has said anything of it. Many decisions need no work."""
-        return bool(self.late) or any(part.since for part in self.parts.values())
+        return bool(self.parts and self.late) or any(part.since for part in self.parts.values())
 
     @property
     def state(self) -> Work:

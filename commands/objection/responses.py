@@ -40,9 +40,12 @@ def show(call: Call[Session], command: Responses) -> Reply:
         Heading(views.RESPONSES),
         Paragraph(lines(*summary, *((labelled(Text("We did:"), done),) if found else ()))),
     ]
-    if found:  # Without parts each row would begin with the same question.
-        skip, head = 0 if poll.parts else 1, (Text("We asked"), Text("You said"), Text("We did"))
-        blocks.append(Table(head[skip:], tuple(views.response(each)[skip:] for each in found[:most])))
+    skip = 0 if poll.parts else 1  # Else each row would begin with the same question.
+    rows = tuple(views.response(each)[skip:] for each in found[:most])
+    if rows and call.is_page:
+        blocks.append(Table((Text("We asked"), Text("You said"), Text("We did"))[skip:], rows))
+    else:
+        blocks += (Paragraph(lines(*row)) for row in rows)
     blocks += views.how_many_hidden(comments.hidden(tx, poll.id))
     if len(found) > most:
         blocks.append(views.to_responses(call.group, poll, command.sheet + 1, is_page=call.is_page))

@@ -3,6 +3,7 @@ this one place."""
 
 from __future__ import annotations
 
+import re
 from collections import Counter
 from collections.abc import Iterable
 from datetime import datetime
@@ -110,12 +111,10 @@ def by_label(context: Context) -> list[list[Action]]:
     found: dict[str, list[Action]] = {}
     for action in reports.labelled_actions(*_span(context)):
         found.setdefault(action.line_folded, []).append(action)
-    return [
-        found[label]
-        for label in sorted(
-            found, key=lambda label: (len(label.split()[0]) if label[1:2].isdigit() else 0, label)
-        )
-    ]
+    in_order = sorted(
+        found, key=lambda label: re.sub("[0-9]+", lambda number: number[0].zfill(9), label)
+    )  # C2, C10
+    return [found[label] for label in in_order]
 
 
 def shares(context: Context) -> list[Share]:

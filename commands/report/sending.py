@@ -195,6 +195,7 @@ def needs(call: Call[Session]) -> Iterable[Need]:
             (write, views.read(group, period, Text("See the numbers"))),
             due=_running(settings.rule, settings.told_from, group.zone).ends(group.zone),
             names=True,
+            key=settings.key,
         )
 
 

@@ -29,6 +29,10 @@ LATELY: Final = timedelta(days=91)
 """Of so long the balance tells, unless somebody names a time."""
 FRESH: Final = timedelta(days=31)
 """So long the pinned card leads to a report."""
+MOST_LABELS: Final = 100
+"""On a page, and in a text to copy."""
+AT_ONCE: Final = 30
+"""Lines of one piece to copy."""
 MOST_WRITTEN: Final = 200
 """Reports among which those of a period are looked for."""
 
@@ -68,11 +72,11 @@ def show(call: Call[Session], command: Show) -> Reply:
     by_label, notes = content.by_label(context), [*_notes(call, period, own)]
     answers = tuple(views.answers(own)) if own else ()
     if command.plain:
-        told = (numbers, *answers, *views.labels(by_label, context.until, len(by_label)))
+        told = (numbers, *answers, *views.labels(by_label, context.until, MOST_LABELS))
         texts = [block.text for block in told if isinstance(block, Paragraph)]
-        return Reply(
-            (Quote(lines(views.title(group, period), *texts, *_listed(context), *notes), copied=True),)
-        )
+        copied = [views.title(group, period), *texts, *_listed(context), *notes]
+        pieces = (copied[start : start + AT_ONCE] for start in range(0, len(copied), AT_ONCE))
+        return Reply(tuple(Quote(lines(*piece), copied=True) for piece in pieces))
     blocks: list[Block] = [Heading(views.title(group, period)), numbers, *answers]
     if call.is_page:
         blocks += _chapters(call, context, by_label)
@@ -111,7 +115,7 @@ def _chapters(
 ) -> Iterable[Block]:
     yield from views.decisions(content.items(context, Section.CARRIED_OUT), context.since)
     yield from views.responses(call.group, content.consultations(context))
-    yield from views.labels(by_label, context.until, len(by_label))
+    yield from views.labels(by_label, context.until, MOST_LABELS)
     yield from views.actions(by_label, context.until)
     if not call.is_outside and (shares := content.shares(context)):
         yield from (Heading(Text("Balance")), views.balance(_stakeholders(call), shares))

@@ -77,4 +77,4 @@ async def test_we_asked_you_said_we_did(site: Site) -> None:
     assert "1 comment is hidden" in table.said
     assert "We halved them." in (await visitor.reads("/tea/answers.csv?poll=P-1")).text
     await ben.says("/poll P-1")
-    assert "We halved" in (await ben.presses("We asked, you said, we did")).text
+    assert "We halved them." in (await ben.presses("We asked, you said, we did")).text
