@@ -8,6 +8,7 @@ from commands import (
     charter,
     decision,
     digest,
+    glossary,
     group,
     letter,
     meeting,
@@ -21,6 +22,9 @@ from commands import (
     reminder,
     report,
     rota,
+    token,
+    webhook,
+    words,
 )
 from storage.session import Session
 
@@ -29,6 +33,7 @@ FEATURES: tuple[Feature[Session], ...] = (
     privacy.feature,
     group.feature,
     charter.feature,
+    words.feature,
     member.feature,
     poll.feature,
     objection.feature,
@@ -42,4 +47,7 @@ FEATURES: tuple[Feature[Session], ...] = (
     report.feature,
     record.feature,
     place.feature,
+    glossary.feature,
+    token.feature,
+    webhook.feature,
 )

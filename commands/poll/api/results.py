@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from commands.poll.comments.everybody import answer_buttons
 from commands.poll.overview import minutes_line
+from commands.poll.results.agreements import unopposed
 from commands.poll.results.announcing import announce_again
 from commands.poll.results.declaring import (
     Evidence,
@@ -21,6 +22,7 @@ from commands.poll.rules.declared import meaning
 from commands.poll.rules.secrecy import how_many_joined
 from commands.poll.show import page_of
 from commands.poll.values import Outcome
+from commands.poll.views.declared import declarer_name
 from commands.poll.views.outcomes import called, outcome_name
 
 __all__ = [
@@ -29,6 +31,7 @@ __all__ = [
     "announce_again",
     "answer_buttons",
     "called",
+    "declarer_name",
     "declarers",
     "evidence",
     "how_many_joined",
@@ -41,6 +44,7 @@ __all__ = [
     "page_of",
     "part_lists",
     "tied_answers",
+    "unopposed",
     "why_not_declarer",
     "winning_answers",
 ]
