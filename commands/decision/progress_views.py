@@ -38,13 +38,13 @@ def add_action(decision: Decision) -> Button:
 def _how_many(state: Work, n: int) -> Words:
     match state:
         case Work.DONE:
-            return Text("{n} done", n=n)
+            return Plural("{n} done", "{n} done", n=n)
         case Work.UNDER_WAY:
             return Text("{n} under way", n=n)
         case Work.PASSED_ON:
-            return Text("{n} passed on", n=n)
+            return Plural("{n} passed on", "{n} passed on", n=n)
         case Work.STOPPED:
-            return Text("{n} stopped", n=n)
+            return Plural("{n} stopped", "{n} stopped", n=n)
         case Work.NOT_STARTED:
             return Text("{n} not started", n=n)
 

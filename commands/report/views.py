@@ -95,7 +95,7 @@ def objections(raised: Sequence[tuple[str, bool]]) -> Words | None:
     text = Text("{n}, all answered.", n=n) if n > 1 else Text("1, answered.")
     if answered < n:
         numbers = [Text("{n}", n=n), *((Text("{n} answered", n=answered),) if answered else ())]
-        numbers += (Text("{n} withdrawn", n=withdrawn),) if withdrawn else ()
+        numbers += (Plural("{n} withdrawn", "{n} withdrawn", n=withdrawn),) if withdrawn else ()
         numbers += (
             (Text("{n} without an answer", n=n - answered - withdrawn),) if n > answered + withdrawn else ()
         )
@@ -135,7 +135,7 @@ def _of_label(actions: Sequence[Action], until: datetime) -> Words:
     still = [each for each in actions if each.ended_at is None or each.ended_at > until]
     late = sum(each.due_at is not None and each.due_at <= until for each in still)
     numbers = (
-        (Text("{n} done", n=len(actions) - len(still)), len(actions) - len(still)),
+        (Plural("{n} done", "{n} done", n=len(actions) - len(still)), len(actions) - len(still)),
         (Text("{n} under way", n=len(still)), len(still)),
         (Text("{n} late", n=late), late),
     )
