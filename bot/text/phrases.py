@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
+from functools import reduce
 
 from bot.charters import Charter
 from bot.text import Arg, Bold, Plural, Quoted, Text, Words, listing, our_text, verbatim
@@ -117,3 +118,18 @@ def answers_given(answered: int, changing: int, waiting: int) -> Words:
     if changing:
         text = Text("{word} {text}", word=text, text=Text("Led to a change: {n}.", n=changing))
     return Text("{word} {text}", word=text, text=Text("Still waiting: {n}.", n=waiting)) if waiting else text
+
+
+def with_commas(items: Iterable[Words]) -> Words:
+    """Numbers in a row, without an "and". There is at least one."""
+    return reduce(lambda before, item: Text("{before}, {item}", before=before, item=item), items)
+
+
+def with_late(counted: Words, late: int) -> Text:
+    """Ends a sentence of numbers. `late`: so many of these things are late."""
+    text = Text("{text}.", text=counted)
+    return (
+        Text("{word} {text}", word=text, text=Plural("{n} is late.", "{n} are late.", n=late))
+        if late
+        else text
+    )

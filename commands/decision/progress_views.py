@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from datetime import datetime
-from functools import reduce
 from typing import Final
 
 from bot import blocks
@@ -14,7 +13,7 @@ from bot.commands import Need
 from bot.moments.zones import local, rules_of
 from bot.parse.token import TokenTooLong, pack
 from bot.text import Bold, Day, Due, Plural, Text, Words, listing, verbatim
-from bot.text.phrases import labelled, lines, of_group, said
+from bot.text.phrases import labelled, lines, of_group, said, with_commas, with_late
 from commands.decision.views import button
 from commands.decision.work import LABELS, NOTHING_NEW, WHOLE, History, PartProgress, Progress, Work
 from commands.poll.api.results import part_lists
@@ -49,14 +48,11 @@ def _how_many(state: Work, n: int) -> Words:
             return Text("{n} not started", n=n)
 
 
-def _with_commas(items: Iterable[Words]) -> Words:
-    return reduce(lambda before, item: Text("{before}, {item}", before=before, item=item), items)
-
-
 def counted(states: Mapping[Work, int], late: int) -> Text:
-    """ "5 done, 12 under way, 1 late." """
-    numbers = [_how_many(state, states[state]) for state in Work if states.get(state)]
-    return Text("{text}.", text=_with_commas((*numbers, *((Text("{n} late", n=late),) if late else ()))))
+    """ "5 done, 12 under way. 1 is late." What is late is among the others, too."""
+    return with_late(
+        with_commas(_how_many(state, states[state]) for state in Work if states.get(state)), late
+    )
 
 
 def brief(now: Progress) -> Text | None:
@@ -94,7 +90,7 @@ def decided(n: int, in_force: Sequence[Progress], declined: int, replaced: int) 
 
 
 def _numbers(history: History, numbers: Sequence[str]) -> Words:
-    return _with_commas(map(verbatim, part_lists.write_numbers(numbers, [*history.titles])))
+    return with_commas(map(verbatim, part_lists.write_numbers(numbers, [*history.titles])))
 
 
 def _by_state(history: History, now: Progress) -> Words:

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from datetime import datetime
 from fractions import Fraction
-from functools import reduce
 from typing import Final, NamedTuple
 
 from bot.addresses import ChannelRef, MessageRef
@@ -14,7 +13,16 @@ from bot.frozen import frozen
 from bot.people import Group
 from bot.reports import Item, Share
 from bot.text import Bold, Day, Link, Plural, Text, Usual, Words, verbatim
-from bot.text.phrases import answers_given, comments_received, labelled, lines, said, who
+from bot.text.phrases import (
+    answers_given,
+    comments_received,
+    labelled,
+    lines,
+    said,
+    who,
+    with_commas,
+    with_late,
+)
 from bot.text.seat_words import stakeholder_words
 from commands.report.commands import Every
 from commands.report.periods import Period
@@ -62,9 +70,8 @@ def read(group: Group, period: Period, label: Words | None = None) -> Button:
     return button(label or period.words(group.zone), "report show", group.id, period=str(period))
 
 
-def _with_commas(items: Iterable[Words]) -> Words:
-    joined = reduce(lambda before, item: Text("{before}, {item}", before=before, item=item), items)
-    return Text("{text}.", text=joined)
+def _listed(items: Iterable[Words]) -> Words:
+    return Text("{text}.", text=with_commas(items))
 
 
 def _percent(part: int, whole: int) -> Words:
@@ -83,7 +90,7 @@ def voted(turnout: Sequence[Turnout]) -> Words | None:
             return Text("others {percent}", percent=percent) if turnout[1:] else percent
         return Text("{word} {text}", word=Usual(each.stakeholder), text=percent)
 
-    return labelled(Text("Voted:"), _with_commas(map(one, turnout))) if turnout else None
+    return labelled(Text("Voted:"), _listed(map(one, turnout))) if turnout else None
 
 
 def objections(raised: Sequence[tuple[str, bool]]) -> Words | None:
@@ -99,7 +106,7 @@ def objections(raised: Sequence[tuple[str, bool]]) -> Words | None:
         numbers += (
             (Text("{n} without an answer", n=n - answered - withdrawn),) if n > answered + withdrawn else ()
         )
-        return labelled(Text("Objections:"), _with_commas(numbers))
+        return labelled(Text("Objections:"), _listed(numbers))
     return labelled(Text("Objections:"), text)
 
 
@@ -128,7 +135,7 @@ def members(n: int) -> Words:
 
 
 def powers(used: Sequence[Words]) -> Words | None:
-    return labelled(Text("Facilitators:"), _with_commas(used)) if used else None
+    return labelled(Text("Facilitators:"), _listed(used)) if used else None
 
 
 def _of_label(actions: Sequence[Action], until: datetime) -> Words:
@@ -137,9 +144,11 @@ def _of_label(actions: Sequence[Action], until: datetime) -> Words:
     numbers = (
         (Plural("{n} done", "{n} done", n=len(actions) - len(still)), len(actions) - len(still)),
         (Text("{n} under way", n=len(still)), len(still)),
-        (Text("{n} late", n=late), late),
     )
-    return labelled(Text("{label}:", label=actions[0].line), _with_commas(text for text, n in numbers if n))
+    return labelled(
+        Text("{label}:", label=actions[0].line),
+        with_late(with_commas(text for text, n in numbers if n), late),
+    )
 
 
 def labels(

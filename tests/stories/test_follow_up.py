@@ -79,6 +79,8 @@ async def test_actions_speak_for_themselves(world: World) -> None:
         in (await cleo.says("/decision D-1")).text
     )
 
+    await world.passes(days=14)
+    assert "Late since Thu 10 Dec: Draft it. ben" in (await ana.says("/digest now")).text, "more than a week"
     await ben.says("/action done A-1")
     assert "part 7" not in (await ana.says("/inbox")).text, "one action is open"
     await cleo.says("/action done A-2")

@@ -83,9 +83,9 @@ async def test_a_report_counts_its_period_and_no_other(world: World) -> None:
 
     year = (await cleo.says("/digest now 2026")).text
     assert year.startswith(
-        "Tea, 2026\n3 decisions. 1 done, 1 under way, 1 late.\n"
+        "Tea, 2026\n3 decisions. 1 done, 1 under way. 1 is late.\n"
         "Voted: government 100 %, private sector 100 %, civil society 25 %.\nObjections: 1, answered.\n"
-        "Members: 4.\nFacilitators: 1 person removed.\nActions by label\nC5 Trust: 1 done, 1 under way, 1 late."
+        "Members: 4.\nFacilitators: 1 person removed.\nActions by label\nC5 Trust: 1 done, 1 under way. 1 is late."
     ), year
     now = (await cleo.says("/report")).text
     assert now.startswith("Tea, 2027\nNo decisions.\nEarlier decisions: 1 done.\nMembers: 3.")
