@@ -355,7 +355,7 @@ def _message(context: MessageContext[Session], *, is_own: bool) -> View:
         (*blocks, Small(lines(*small))),
         box.reader if box else (there or group).reader,
         push=Text("Report: {title}", title=title),
-        groups=(group.id,),
+        groups=(group.id,) if is_own else (),
     )
 
 

@@ -175,6 +175,9 @@ async def test_nobody_floods_a_stranger_with_reports(world: World) -> None:
     ana, _, _ = await three(world)
     await says(world.person("zoe"), "/group create Secret", channel="#secret")
     assert not (await ana.says("/report schedule quarter receiver:Secret")).ok
+    await says(world.person("zoe"), "/group set public:yes", channel="#secret")
+    await world.passes(days=3)
+    assert "does not know your group" in (await ana.says("/report schedule quarter receiver:Secret")).text
     await says(ana, *('/report write "Hello"',) * 3)
     assert "Send the next one tomorrow." in (await ana.says('/report write "Hello"')).text
 
