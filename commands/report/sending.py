@@ -5,7 +5,6 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Iterable, Mapping
-from contextlib import suppress
 from dataclasses import replace
 from datetime import datetime, timedelta
 from hashlib import sha256
@@ -120,11 +119,16 @@ def _read_receiver(call: Call[Session], typed: str, before: str) -> str:
     if typed == _receiver_name(call.tx, before):
         return before
     if "@" not in typed.lstrip("@"):
-        with suppress(Refusal):  # It goes to their channel, which is not for strangers.
+        try:
             other: OtherGroup = call.registry.records["other group"].find(call, typed, False)
-            if other.is_close:
-                return other.group.key
-        raise malformed("receiver", Text("There is no such group."))
+        except Refusal as refusal:
+            raise malformed("receiver", refusal.text) from None
+        if not other.is_close:  # It goes to their channel, which is not for strangers.
+            text = Text(
+                "{group} does not know your group. Join it, or become a part of it.", group=other.group.name
+            )
+            raise malformed("receiver", text)
+        return other.group.key
     if call.web is None or not call.web.mails:
         raise malformed("receiver", Text("This server cannot send e-mail yet. Ask the person who runs it."))
     try:

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from tests.adapters.web.site import Site, text_of
+from tests.adapters.web.site import Site, link_in, text_of
+from tests.adapters.web.test_door import founded, joins
 from tests.stories.assembly import CIVIL, GOVERNMENT, seated
 from tests.stories.test_reports import says
 
@@ -78,3 +79,30 @@ async def test_we_asked_you_said_we_did(site: Site) -> None:
     assert "We halved them." in (await visitor.reads("/tea/answers.csv?poll=P-1")).text
     await ben.says("/poll P-1")
     assert "We halved them." in (await ben.presses("We asked, you said, we did")).text
+
+
+async def test_a_facilitator_without_a_chat_follows_up_and_reports(site: Site) -> None:
+    world, browser = site.world, site.visitor()
+    ana, ben = world.people("ana", "ben")
+    await founded(site)
+    await joins(site, browser)
+    await says(ana, '/member role "Amina Diallo" facilitator', "/member add @ben government")
+    await says(ana, '/report schedule quarter questions:"What is on track?"')
+    await says(ana, '/poll "Adopt the review" parts:"Data | Users | Staff" closes:"in 4 days"', "/vote yes")
+    await says(ben, "/vote yes")
+    await world.passes(days=5)
+    await says(ana, '/action "Ask them" @ben due:tomorrow decision:D-1.2')
+    await world.passes(days=25)
+
+    browser = site.visitor()
+    letter = next(each for each in reversed(site.letters.take()) if "A report is due" in text_of(each))
+    form = await browser.presses("Write report", await browser.reads(link_in(letter)))
+    assert "Sent:" in (await browser.presses("Send report", form, **{"f-first": "The data."})).said
+    print((await browser.reads("/harmattan/2026-q4")).said)
+    assert "What is on track? The data." in (await site.visitor().reads("/harmattan/2026-q4")).said
+
+    form = await browser.presses("Follow-up", await browser.reads("/harmattan/D-1"))
+    await browser.presses("Save", form, **{"f-state done=": "1", "f-note": "It is online."})
+    page = await site.visitor().reads("/harmattan/D-1")
+    assert "1 Data Done Sat 2 Jan 2027 It is online. 2 Users Under way, late. ben due" in page.said
+    assert "Follow-up</button>" not in page.text
