@@ -103,5 +103,6 @@ def sent(group_id: int, begins: datetime, most: int, before: int = 2**31 - 1) ->
     """The reports that people wrote, the newest first."""
     answers = opened_text(ENTRY.c.group_id, ENTRY.c.seq, "answer")
     query = sa.select(ENTRY.c.seq, ENTRY.c.at, ENTRY.c.by, ENTRY.c.body, answers)
-    about = ENTRY.c.group_id == group_id, ENTRY.c.subject == sa.literal(SUBJECT), ENTRY.c.seq < before
-    return query.where(*about, ENTRY.c.at >= begins).order_by(ENTRY.c.seq.desc()).limit(most)
+    seq = ENTRY.c.seq + sa.literal(0)  # Else SQLite goes by the order of all entries, and reads each.
+    about = ENTRY.c.group_id == group_id, ENTRY.c.subject == sa.literal(SUBJECT), seq < before
+    return query.where(*about, ENTRY.c.at >= begins).order_by(seq.desc()).limit(most)

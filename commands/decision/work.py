@@ -65,6 +65,7 @@ Said = tuple[tuple[Work, str], ...]
 """Each state with its parts as they were typed, or `OTHERS`, or nothing for the whole. Empty: there is nothing new."""
 _UNCHANGED: Final = one_of("nothing new, unchanged, no change, no news")
 _ALL: Final = one_of("all, all parts, everything")
+_MARKS: Final = str.maketrans("、，،；؛：＝", ",,,;;:=")
 _ITEMS: Final = r"[|;\n]|(?<=[^\W\d]),|,(?=\s*(?!{and}\b)[^\W\d])"
 """Commas stand between numbers, too: `done 1, 2, under way 3`."""
 _NUMBERS: Final = (
@@ -74,7 +75,7 @@ _NUMBERS: Final = (
 
 def read_states(typed: str) -> Said:
     """`done`, `nothing new`, or `done = 16 to 18, 30 | under way = others`. Raises Misread."""
-    typed = re.sub(r"(?i)\b[pd]-[0-9]+\.(?=[0-9])", "", typed).strip()
+    typed = re.sub(r"(?i)\b[pd]-[0-9]+\.(?=[0-9])", "", typed).translate(_MARKS).strip()
     if typed.casefold() in _UNCHANGED or means(typed, "Nothing new"):
         return ()
     said = tuple(_read_item(item.strip()) for item in pattern(_ITEMS).split(typed) if item.strip())

@@ -98,11 +98,10 @@ async def test_a_facilitator_without_a_chat_follows_up_and_reports(site: Site) -
     letter = next(each for each in reversed(site.letters.take()) if "A report is due" in text_of(each))
     form = await browser.presses("Write report", await browser.reads(link_in(letter)))
     assert "Sent:" in (await browser.presses("Send report", form, **{"f-first": "The data."})).said
-    print((await browser.reads("/harmattan/2026-q4")).said)
     assert "What is on track? The data." in (await site.visitor().reads("/harmattan/2026-q4")).said
 
     form = await browser.presses("Follow-up", await browser.reads("/harmattan/D-1"))
     await browser.presses("Save", form, **{"f-state done=": "1", "f-note": "It is online."})
     page = await site.visitor().reads("/harmattan/D-1")
-    assert "1 Data Done Sat 2 Jan 2027 It is online. 2 Users Under way, late. ben due" in page.said
+    assert "1 Data Done Sat 2 Jan It is online. 2 Users Under way, late. ben due" in page.said
     assert "Follow-up</button>" not in page.text
