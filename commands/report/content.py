@@ -6,7 +6,8 @@ from __future__ import annotations
 import re
 from collections import Counter
 from collections.abc import Iterable
-from datetime import datetime
+from datetime import datetime, timedelta
+from typing import Final
 
 from bot.feature import Registry
 from bot.people import Group
@@ -18,10 +19,13 @@ from commands.report.periods import Period
 from commands.report.views import Heard, Turnout
 from storage import record, reports
 from storage.actions import Action
+from storage.groups import seats
 from storage.polls import comments, over
 from storage.session import Session
 
 Context = ReportContext[Session]
+TERMS_AHEAD: Final = timedelta(days=93)
+"""A report names the terms that end in the quarter after it."""
 
 
 def context_of(
@@ -55,10 +59,17 @@ def summary(context: Context) -> list[Words]:
         views.objections(reports.objections(*_span(context))),
         views.comments(consultations(context)),
         views.meetings(reports.meetings(*_span(context))),
-        views.members(reports.members(context.tx, context.group.id, context.until)),
+        views.members(reports.members(context.tx, context.group.id, context.until), _next_terms(context)),
         views.powers([*_powers(context)]),
     )
     return [*(item.text for item in items(context, Section.SUMMARY)), *filter(None, numbers)]
+
+
+def _next_terms(context: Context) -> list[datetime]:
+    """The end of each term that ends next, if that is soon. An old report says nothing of today's terms."""
+    ends = (seat.term_until for seat in seats.with_term(context.tx, context.group.id))
+    soon = [end for end in ends if end is not None and context.at < end <= context.until + TERMS_AHEAD]
+    return [end for end in soon if end == soon[0]]
 
 
 def _turnout(context: Context) -> list[Turnout]:

@@ -23,7 +23,7 @@ from bot.text.phrases import (
     with_commas,
     with_late,
 )
-from bot.text.seat_words import stakeholder_words
+from bot.text.seat_words import stakeholder_words, term_day
 from commands.report.commands import Every
 from commands.report.periods import Period
 from storage.actions import Action
@@ -130,8 +130,13 @@ def meetings(n: int) -> Words | None:
     return labelled(Text("Meetings:"), Text("{text}.", text=n)) if n else None
 
 
-def members(n: int) -> Words:
-    return labelled(Text("Members:"), Text("{text}.", text=n))
+def members(n: int, terms: Sequence[datetime]) -> Words:
+    """`terms`: the end of each that ends next."""
+    text = Text("{text}.", text=n)
+    if terms:
+        end = Plural("{n} term ends {day}.", "{n} terms end {day}.", n=len(terms), day=term_day(terms[0]))
+        text = Text("{word} {text}", word=text, text=end)
+    return labelled(Text("Members:"), text)
 
 
 def powers(used: Sequence[Words]) -> Words | None:

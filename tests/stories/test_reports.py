@@ -94,6 +94,8 @@ async def test_a_report_counts_its_period_and_no_other(world: World) -> None:
     copied = (await cleo.presses("Copy as text")).text
     assert "D-2 Milk? Passed. Under way, late." in copied
     assert "Voted: 75 %." in copied, "it is for others, who must not learn how often one person voted"
+    await says(ana, *(f"/member role @{name} facilitator until:2027-03-31" for name in ("ben", "cleo")))
+    assert "Members: 3. 2 terms end Wed 31 Mar." in (await cleo.says("/report")).text
     assert "Balance" in await on_page(cleo, "report show", period="2026")
     assert "2031 has not begun." in (await cleo.says("/digest now 2031")).text
     assert "This group began on" in (await cleo.says("/report 2025")).text
