@@ -123,7 +123,7 @@ class Answer(OfRequest):
 
 class Pass(OfRequest):
     path = "request pass"
-    also = ("request forward", "request assign")
+    also = ("request forward",)
     said = "pass on, pass on to, pass to"
     about = Text("Pass a request on to another group")
     title = submit = Text("Pass on")
