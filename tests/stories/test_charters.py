@@ -167,7 +167,7 @@ async def test_a_poll_may_tighten_the_charter(world: World) -> None:
     opened = await ana.says('/poll open "Adopt?" threshold:3/4 quorum:3/4 closes:"in 3 days"')
     assert opened.ok, opened.text
     assert "3 needed" in opened.post()
-    assert "three quarters" in (await ana.says("/poll show P-1")).text
+    assert "Needed to pass: 3/4" in (await ana.says("/poll show P-1")).text
 
 
 async def test_advice_may_be_asked_by_another_method(world: World) -> None:
