@@ -122,6 +122,8 @@ class Breakdown:
     rows: tuple[tuple[Words, tuple[int, ...]], ...]
     seats: tuple[int, ...] = ()
     """For each row, how many there could have been: pages show who is missing."""
+    neutral: int = 0
+    """So many parts at the end count neither for nor against, such as abstentions."""
 
 
 @frozen

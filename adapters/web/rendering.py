@@ -242,20 +242,23 @@ class Renderer:
         """A bar for each row, in the middle of its numbers. It is as long as all who could vote there."""
         seats = block.seats or (0,) * len(block.rows)
         lengths = [max(sum(numbers), all_) for (_, numbers), all_ in zip(block.rows, seats, strict=True)]
-        most = max(lengths, default=0) or 1
+        most, against = max(lengths, default=0) or 1, len(block.parts) - block.neutral - 1
         rows = "".join(
-            f'<tr><th scope="row">{self.say(label)}</th><td aria-hidden="true">{_bar(numbers, length, most)}</td>'
+            f'<tr><th scope="row">{self.say(label)}</th>'
+            f'<td aria-hidden="true">{_bar(numbers, length, most, against)}</td>'
             f"<td>{self._counted(block.parts, numbers)}</td></tr>"
             for (label, numbers), length in zip(block.rows, lengths, strict=True)
         )
-        key = self._key(block.parts) if block.seats else ""
+        key = self._key(block.parts, against) if block.seats else ""
         return f'<table class="fold"><tbody>{rows}</tbody></table>{key}'
 
-    def _key(self, parts: Sequence[Words]) -> str:
+    def _key(self, parts: Sequence[Words], against: int) -> str:
         """What the parts of a bar mean, and its empty end."""
         ones = ((*(int(place == part) for place in range(len(parts))),) for part in range(len(parts) + 1))
         shown = zip(ones, (*parts, Text("not voted")), strict=True)
-        items = "".join(f"<li>{_bar(numbers, 1, 1)}{self.say(label)}</li>" for numbers, label in shown)
+        items = "".join(
+            f"<li>{_bar(numbers, 1, 1, against)}{self.say(label)}</li>" for numbers, label in shown
+        )
         return f'<ul class="key" aria-hidden="true">{items}</ul>'
 
     def _counted(self, parts: Sequence[Words], numbers: Sequence[int]) -> str:
@@ -392,14 +395,15 @@ def form_button(blocks: Iterable[Block]) -> Button | None:
     return None
 
 
-def _bar(numbers: Sequence[int], length: int, most: int) -> str:
-    """One part after the other, in a frame of its `length`; the longest of all rows is `most`."""
+def _bar(numbers: Sequence[int], length: int, most: int, against: int) -> str:
+    """One part after the other, in a frame of its `length`; the longest of all rows is `most`. `against` is the
+    place of the part that counts against."""
 
     def parts() -> Iterator[str]:
         start = 0
         for place, number in enumerate(numbers):
             if number:
-                style = "for" if not place else "against" if place == len(numbers) - 1 else "apart"
+                style = "for" if not place else "against" if place == against else "apart"
                 size = 'y="2" height="6"' if style == "apart" else 'height="10"'
                 yield f'<rect class="{style}" x="{start}" width="{number}" {size}/>'
             start += number

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import re
 from datetime import timedelta
 
+from adapters.web.rendering import Renderer, hidden
 from bot.blocks import Breakdown, Paragraph, Tone, tone_of
 from bot.boundary import View
 from bot.text.plain import plain
@@ -57,6 +59,8 @@ async def test_missing_groups_are_named_once_somebody_has_voted_and_bars_have_th
     assert [write(word, card.reader, PlainMarkup()) for word in bars.parts] == ["yes", "no", "abstained"], (
         "blue, amber, grey"
     )
+    page = Renderer(reader=card.reader, hidden=hidden(once="k3y")).cards((bars,))
+    assert re.findall(r'class="(for|against|apart)"', page)[-3:] == ["for", "against", "apart"], "its key"
 
 
 async def test_only_the_first_vote_says_that_names_follow(world: World) -> None:
