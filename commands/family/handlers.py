@@ -7,19 +7,18 @@ from dataclasses import replace
 from datetime import datetime, timedelta
 from typing import Any
 
-from bot.addresses import ChannelRef, MessageRef
 from bot.blocks import Block, Buttons, Heading, Paragraph, button
 from bot.boundary import Form, Input, Reply
 from bot.commands import Need
 from bot.due_dates import due_in
 from bot.endings import changed_since, undo_step
 from bot.feature import Call
+from bot.offers import page_link
 from bot.record import chain
 from bot.record.chain import Canonical
 from bot.refusals import Refusal, not_allowed
 from bot.reports import Item, ReportContext
 from bot.text import Day, Text, Words
-from bot.text import Link as Hyperlink
 from bot.text.phrases import of_group
 from commands.family import views
 from commands.family.commands import Agree, End, Extend, Follow, Join, Show
@@ -222,9 +221,7 @@ def on_group_page(call: Call[Session]) -> Iterable[Block]:
         is_public = other.public_from is not None and other.public_from <= call.at
         if link.state != LinkState.AGREED or (call.is_outside and not is_public):
             continue
-        leads = Text(
-            "{text}", text=Hyperlink(other.name, MessageRef(ChannelRef("web", "", other.address), ""))
-        )
+        leads = page_link(other.name, other.address)
         name = {"larger" if own == link.group_id else "part": leads} if is_public else {}
         since = people.group_of(tx, link.larger_id).public_from
         with_reason = not call.is_outside or (since is not None and since <= link.changed_at)
