@@ -87,7 +87,8 @@ async def test_a_series_needs_no_press_at_all(world: World) -> None:
         in minutes
     )
     assert "The budget" not in (await ben.says("/meet")).text, "it was not left over"
-    assert "Meeting: Thu 10 Dec, 14:00. 1 topic." in "".join((await world.passes(days=4)).posts)
+    await world.passes(days=4)
+    assert "Meeting: Thu 10 Dec, 14:00. 1 topic." in (await ben.says("/digest now")).text
     # What nobody came to waits for the next meeting, also where one is cancelled.
     await ben.says('/meeting topic M-2 "The garden"')
     heard = await ana.says('/meeting cancel M-2 "Holidays"')

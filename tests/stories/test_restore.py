@@ -78,7 +78,8 @@ async def test_nothing_gets_the_id_of_something_that_was_lost(world: World) -> N
     assert not pressed.ok
     assert "This was lost on Tue 1 Dec." in pressed.text
     assert "P-101" in (await ana.says('/poll "White tea?" closes:"in 9 days"')).post()
-    assert "A-101" in (await ana.says('/action add "Buy tea" who:@ben')).post()
+    await ana.says('/action add "Buy tea" who:@ben')
+    assert "A-101" in (await ana.says("/action list")).text
 
 
 async def test_what_was_told_is_not_told_again(world: World) -> None:
