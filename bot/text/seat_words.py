@@ -2,8 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
+from datetime import datetime
+
 from bot.people import Role
-from bot.text import Arg, Text, Usual, Words
+from bot.text import Arg, Day, Plural, Text, Usual, Words
 
 
 def role_words(role: Role) -> Text:
@@ -50,3 +53,22 @@ def gone_words(group: Arg, *, lost_role: bool) -> Words:
     if lost_role:
         return Text("You no longer have your role in {group}.", group=group)
     return Text("You are no longer in the channel of {group}.", group=group)
+
+
+def term_day(until: datetime) -> Day:
+    """The last day of a term. It is the same for all readers."""
+    return Day(until, "UTC")
+
+
+def terms_ended(days: Iterable[datetime | None]) -> Words:
+    """Of terms that are over, by the last day of each."""
+    ended = [day for day in days if day is not None]
+    if len({*ended}) > 1:
+        return Plural("{n} term has ended.", "{n} terms have ended.", n=len(ended))
+    return Plural("{n} term ended {day}.", "{n} terms ended {day}.", n=len(ended), day=term_day(ended[0]))
+
+
+def in_a_row(number: int) -> Words:
+    """Which term it is, from the second on."""
+    named = {2: Text("second term"), 3: Text("third term"), 4: Text("fourth term")}
+    return named.get(number) or Text("term number {n}", n=number)
