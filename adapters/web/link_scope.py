@@ -7,11 +7,10 @@ from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from datetime import datetime, timedelta
 from hashlib import sha256
-from itertools import pairwise, takewhile
 from typing import Generic
 
 from adapters.web.links import LIFE, Pass, Use
-from bot.blocks import Block, Button, Buttons, Divider, Paragraph
+from bot.blocks import Block, Button, Entry
 from bot.boundary import Request
 from bot.commands import Record, Right
 from bot.engine import ENGINE_PATHS
@@ -67,42 +66,47 @@ class LinkScope(Generic[T]):
             key != page.key for key in (await self._vault.all(_space(page))).values()
         )
 
+    async def was_used(self, page: Pass) -> bool:
+        """Whether a form was sent with the link of this page."""
+        return bool(await self._vault.all(_space(page)))
+
     async def use(self, page: Pass) -> None:
         """A form was sent from this page. We remember that as long as its link lives, or the account."""
-        if page.by_link and not await self._vault.all(_space(page)):
+        if page.by_link and not await self.was_used(page):
             await self._vault.put(_space(page), str(page.account), page.key)
 
     async def allows(self, page: Pass, request: Request) -> bool:
         """Whether a request names nothing but what the link of this page is about."""
+        if request.path == NO:
+            return True
+        meant = await self.meant(request)
+        return meant is not None and self._is_about(page, meant.path, meant.given)
+
+    async def meant(self, request: Request) -> Request | None:
+        """With the command and the values that the engine goes on with: of a menu, or of a draft. None where it
+        cannot."""
         try:
             request = picked(request) if request.path == PICK else request
         except Refusal:
-            return False
-        if request.path == NO:
-            return True
-        if request.path in ENGINE_PATHS or request.draft:  # As the engine goes on with it.
-            key, who, now = (
-                request.draft or request.given.get("draft", ""),
-                str(request.who),
-                self._clock.now(),
-            )
-            draft = await self._engine.store.read(lambda tx: tx.draft(key, who, now))
-            if draft is None:
-                return False
-            is_button = request.path in ENGINE_PATHS
-            request = drafts.reopened(request, draft, key) if is_button else drafts.continued(request, draft)
-        return self._is_about(page, request.path, request.given)
+            return None
+        if request.path not in ENGINE_PATHS and not request.draft:
+            return request
+        key, who, now = request.draft or request.given.get("draft", ""), str(request.who), self._clock.now()
+        draft = await self._engine.store.read(lambda tx: tx.draft(key, who, now))
+        if draft is None:
+            return None
+        is_button = request.path in ENGINE_PATHS
+        return drafts.reopened(request, draft, key) if is_button else drafts.continued(request, draft)
 
     def of_inbox(self, page: Pass, blocks: Iterable[Block]) -> tuple[Block, ...]:
-        """What waits there and stood in the e-mail: each thing is a paragraph and its buttons."""
-        waiting, shown = [*takewhile(lambda block: not isinstance(block, Divider), blocks)], list[Block]()
-        for text, row in pairwise(waiting):
-            if isinstance(text, Paragraph) and isinstance(row, Buttons):
-                buttons = tuple(
-                    each for each in row.buttons if self._is_about(page, each.path, dict(each.values))
-                )
-                shown += (text, Buttons(buttons)) if buttons else ()
-        return tuple(shown)
+        """What waits there and stood in the e-mail."""
+
+        def limited(entry: Entry) -> Entry:
+            buttons = (each for each in entry.buttons if self._is_about(page, each.path, dict(each.values)))
+            return replace(entry, buttons=tuple(buttons), address="")
+
+        entries = (limited(block) for block in blocks if isinstance(block, Entry))
+        return tuple(entry for entry in entries if entry.buttons)
 
     def _is_about(self, page: Pass, path: str, given: Mapping[str, str]) -> bool:
         spec = self._engine.specs.get(path)

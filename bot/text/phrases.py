@@ -6,7 +6,7 @@ import re
 from collections.abc import Sequence
 
 from bot.charters import Charter
-from bot.text import Arg, Bold, Plural, Quoted, Text, Words, listing, our_text, verbatim
+from bot.text import Arg, Bold, City, Plural, Quoted, Text, Words, listing, our_text, verbatim
 from bot.text.columns import FIRST_WIDE
 from bot.text.seat_words import capital
 from bot.text.translated import composed
@@ -91,11 +91,35 @@ def saved(typed: str) -> Text:
     return Text("Saved: “{reason}”", reason=typed)
 
 
+def on_the_clock(hint: Words | None, zone: str) -> Words:
+    """The hint of a field for a time, on a page."""
+    clock = Text("On the clock of {place}.", place=City(zone))
+    return Text("{first} {second}", first=hint, second=clock) if hint else clock
+
+
 def lines(first: Words, *more: Words) -> Words:
     """One under the other, in one paragraph."""
     for line in more:
         first = Text("{lines}\n{line}", lines=first, line=line)
     return first
+
+
+def each_line(text: Words) -> list[Words]:
+    """What `lines` has put together."""
+    last: list[Words] = []
+    while isinstance(text, Text) and text.args.keys() == {"lines", "line"}:
+        above, line = text.args["lines"], text.args["line"]
+        assert isinstance(above, Text | Plural)
+        assert isinstance(line, Text | Plural)
+        text, last = above, [line, *last]
+    return [text, *last]
+
+
+def what_waits(number: int) -> Words:
+    """The title of what waits for the reader."""
+    if not number:
+        return Text("Nothing waits for you")
+    return Plural("{n} thing waits for you", "{n} things wait for you", n=number)
 
 
 def labelled(word: Words, text: Arg) -> Text:
