@@ -12,11 +12,11 @@ from typing import Final
 
 from markupsafe import Markup
 
-from adapters.web.rendering import NOTHING, Html
+from adapters.web.rendering import NOTHING, Html, Renderer
 from bot.boundary import Reader
 from bot.frozen import frozen
 from bot.platforms import HttpResponse
-from bot.text import Text, Words
+from bot.text import Text, Words, phrases
 from bot.text.catalog import direction
 from bot.text.writer import PlainMarkup, write
 
@@ -56,6 +56,8 @@ class Place:
     menu: tuple[tuple[str, Words], ...] = (("/inbox", Text("Inbox")),)
     here: str = ""
     me: tuple[str, Words] | None = None
+    terms: str = ""
+    """Of the group, for contributions. They stand below the page."""
 
 
 @frozen
@@ -105,7 +107,10 @@ def _around(place: Place, language: str, operator: str) -> tuple[str, str, str]:
     kept, public = Text("Kept by Convenor."), Text("What is public here, and what is not")
     foot = f"{link('/convenor', kept, language)} {run}{link('/convenor', public, language)}"
     foot += f" · {link('/help/', Text('Guides'), language)}"
-    return skip, top, f'<footer class="foot">\n<p>{foot}</p>\n</footer>'
+    terms = (
+        f"<p>{Renderer(reader=Reader(language)).say(phrases.terms(place.terms))}</p>\n" if place.terms else ""
+    )
+    return skip, top, f'<footer class="foot">\n{terms}<p>{foot}</p>\n</footer>'
 
 
 @lru_cache(maxsize=1024)

@@ -24,10 +24,10 @@ _NEW = Markup('<h1>{title}</h1>\n<ul class="menu">{items}</ul>')
 _BEGIN = Markup('<li><a href="{to}">{title}</a><small>{about}</small></li>')
 
 
-def public_head(specs: Mapping[str, Spec], name: str, address: str) -> Place:
+def public_head(specs: Mapping[str, Spec], name: str, address: str, terms: str) -> Place:
     """For somebody who is not signed in."""
     menu = tuple((f"/{address}/{page}", title) for page, _, title in _lists(specs))
-    return Place(name, f"/{address}", menu, me=("/in", Text("Sign in")))
+    return Place(name, f"/{address}", menu, me=("/in", Text("Sign in")), terms=terms)
 
 
 def own_head(specs: Mapping[str, Spec], call: Call[T]) -> Place:
@@ -39,9 +39,9 @@ def own_head(specs: Mapping[str, Spec], call: Call[T]) -> Place:
     lists = [*_lists(specs), *([(NEW, NEW, Text("New"))] if to_begin(call) else [])]
     if group.address:
         menu = tuple((f"/{group.address}/{page}", title) for page, _, title in lists)
-        return Place(clean(group.name), f"/{group.address}", menu, me=me)
+        return Place(clean(group.name), f"/{group.address}", menu, me=me, terms=group.terms)
     menu = tuple((f"/ask/{path.replace(' ', '.')}?{GROUP}={group.id}", title) for _, path, title in lists)
-    return Place(clean(group.name), "/inbox", menu, me=me)  # A group in a chat may have no pages.
+    return Place(clean(group.name), "/inbox", menu, me=me, terms=group.terms)  # It has no pages.
 
 
 def _lists(specs: Mapping[str, Spec]) -> list[tuple[str, str, Words]]:

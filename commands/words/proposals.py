@@ -69,4 +69,6 @@ def within(call: Call[Session], poll: Poll) -> RelatedDetails:
     if passes(may_answer, call, poll):
         label = Text("Change answer") if asked.seq else Text("Answer")
         blocks += (Buttons((button(label, Answer.path, poll.group_id, poll=poll.key),)),)
-    return RelatedDetails(blocks)
+    return (
+        RelatedDetails(first=blocks) if call.is_page and not poll.asks_everybody else RelatedDetails(blocks)
+    )

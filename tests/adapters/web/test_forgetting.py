@@ -78,11 +78,16 @@ async def test_a_clock_that_leaps_erases_nobody(host: Site) -> None:
     assert await is_known(world, "ben")
 
 
-async def test_nobody_is_erased_before_the_e_mail_has_gone(host: Site) -> None:
-    ana, world, kaja = await begun(host), host.world, host.visitor()
+async def removed_by_mail(host: Site) -> None:
+    ana, kaja = await begun(host), host.visitor()
     _, came = await invites(host, ana, f"Kaja Petersen <{KAJA}>, government")
     await kaja.presses("Yes", await kaja.reads(link_in(came[KAJA])))
     assert (await ana.says('/member remove "Kaja Petersen" reason:"Moved on"')).ok
+
+
+async def test_nobody_is_erased_before_the_e_mail_has_gone(host: Site) -> None:
+    await removed_by_mail(host)
+    world = host.world
     await world.passes(days=20)
     host.letters.refused.add(KAJA)
     await world.passes(days=60)
@@ -101,6 +106,15 @@ async def test_nobody_is_erased_before_the_e_mail_has_gone(host: Site) -> None:
     assert await is_known(world, "Kaja")
     await world.passes(days=25)
     assert not await is_known(world, "Kaja")
+
+
+async def test_nobody_is_erased_while_no_e_mail_leaves(host: Site) -> None:
+    await removed_by_mail(host)
+    host.letters.away = True
+    for _ in range(70):  # In leaps: each day has hundreds of tries.
+        host.world.stage.clock.move(timedelta(days=1))
+        await host.world.app.heartbeat.tick()
+    assert await is_known(host.world, "Kaja")
 
 
 def test_the_setting() -> None:
