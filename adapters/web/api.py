@@ -16,9 +16,12 @@ from pydantic import BaseModel, ConfigDict, ValidationError, model_validator
 from adapters.console.stage import Step
 from adapters.web.feeds import JSON
 from adapters.web.limits import RateLimit
+from adapters.web.links import Pass
 from adapters.web.origin import network
+from adapters.web.starting import Starting
 from bot.addresses import AccountRef, ChannelRef
 from bot.boundary import Answer, Door, Form, PlatformFacts, Request
+from bot.daily import MAILED
 from bot.platforms import HttpRequest, HttpResponse, Services
 from bot.ports import T, Unavailable
 from bot.refusals import Why
@@ -60,8 +63,8 @@ class Sent(BaseModel):
 
 
 class Api(Generic[T]):
-    def __init__(self, services: Services[T]) -> None:
-        self._engine, self._clock = services.engine, services.clock
+    def __init__(self, services: Services[T], starting: Starting[T]) -> None:
+        self._engine, self._clock, self._starting = services.engine, services.clock, starting
         self._requests = RateLimit(services.clock, A_MINUTE, timedelta(minutes=1))
         services.serve("POST", PATH, self.answer)
 
@@ -92,9 +95,11 @@ class Api(Generic[T]):
         """The same request with the same `once` is done once."""
         digest = sha256(f"{account} {once} {sent.model_dump_json()}".encode()).hexdigest()
         door = Door.LINE if sent.line else Door.PRESS if sent.press else Door.FORM
+        # In a chat only the platform knows who may start a group in a channel.
+        may_start = account.platform == MAILED and await self._starting.may_start(Pass(account.user), "")
         request = Request(
             f"api {digest}", account, ChannelRef.private(account), door, line=sent.line, path=sent.path or sent.press,
-            given=sent.values, draft=sent.draft, known=PlatformFacts(by_token=True, may_start=False),
+            given=sent.values, draft=sent.draft, known=PlatformFacts(by_token=True, may_start=may_start),
         )  # fmt: skip
         answer = await self._engine.handle(request)
         if isinstance(answer, Form):

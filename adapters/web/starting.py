@@ -78,7 +78,7 @@ class Starting(Generic[T]):
     async def show(self, arrived: HttpRequest) -> HttpResponse:
         """The form, filled in by the query."""
         who = await self._sessions.of(arrived.headers) or Pass("")
-        if not await self._may(who, arrived.address):
+        if not await self.may_start(who, arrived.address):
             return self._refused(arrived)
         return await self._form(replace(who, starts=True), arrived, arrived.query)
 
@@ -128,7 +128,7 @@ class Starting(Generic[T]):
             return await self._sign_in.invite(who.mail, path, arrived, _errand(given, answer), again)
         return self._preview(posted.page, given | typed, answer)
 
-    async def _may(self, who: Pass, address: str) -> bool:
+    async def may_start(self, who: Pass, address: str) -> bool:
         if not self._sign_in.works or self._who is WhoStarts.NOBODY or self._links.unreachable is not None:
             return False
         if self._who is WhoStarts.EVERYBODY:

@@ -2,7 +2,10 @@
 
 from __future__ import annotations
 
+import re
+
 from tests.adapters.web.site import Site, link_in, text_of
+from tests.adapters.web.test_api import Tool
 from tests.adapters.web.test_invitations import KAJA, begun, invites
 
 TERMS, QUESTION = "https://example.org/terms", "Who is <b>affected</b>?"
@@ -36,4 +39,7 @@ async def test_terms_questions_and_the_glossary_on_the_web(site: Site) -> None:
     page = await kaja.reads("/inbox")
     for label in ("My data", "Tokens for other tools", "New token"):
         page = await kaja.presses(label, page)
-    assert "convenor_" in (await kaja.presses("Make token", page, **{"f-name": "Script"})).said
+    (token,) = re.findall(
+        r"convenor_\S+", (await kaja.presses("Make token", page, **{"f-name": "Script"})).said
+    )
+    assert "Coffee is ready" in (await Tool(kaja, token).says("/group create Coffee"))["text"]
