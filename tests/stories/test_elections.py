@@ -75,6 +75,7 @@ async def test_from_the_call_for_names_to_the_next_in_the_vote(world: World) -> 
     first, *_ = (await fay.opens("/vote P-2")).fields
     assert all(each.about for each in first.choices), "what they said stands beside the ranking"
     assert "time for names is over" in (await fay.says('/member stand P-2 "Late"')).text
+    assert "Only the members" in (await ana.says("/member role @fay coordinator until:2027-01-01")).text
     await vote("chi > ben > dan", ana, ben, chi)
     await vote("dan > chi", dan)
     heard = await world.passes(hours=1)
@@ -82,6 +83,7 @@ async def test_from_the_call_for_names_to_the_next_in_the_vote(world: World) -> 
     assert (
         heard.outcome() == "Elected: chi and ben. Until Sun 31 Dec 2028. Thank you, eve. Your term has ended."
     )
+    assert "Elected: chi and ben. Who coordinates in 2028?" in heard.post()
     assert await roles(world, Role.COORDINATOR) == {"ana": "", "ben": "2028", "chi": "2028", "fay": "2027"}
     assert "Term ended" in (await eve.says("/inbox")).text
     assert "coordinator until Sun 31 Dec 2028" in (await chi.says("/inbox")).text

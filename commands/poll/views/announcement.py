@@ -42,6 +42,8 @@ def notification(announced: Sequence[Announced]) -> Words:
     """The line for phones."""
     poll, outcome, _ = announced[0]
     line = Text("{word}: {question}", word=outcome.word, question=_title(poll))
+    if _names_people(poll, outcome):
+        line = Text("{word} {text}", word=Text("{word}.", word=outcome.word), text=_title(poll))
     if len(announced) == 1:
         return line
     return Plural(
@@ -54,7 +56,14 @@ def notification(announced: Sequence[Announced]) -> Words:
 
 def _line(announced: Announced) -> State:
     poll, outcome, card = announced
+    if _names_people(poll, outcome):
+        return State(Text("{word}.", word=outcome.word), _linked(poll, card), outcome.tone)
     return State(Text("{word}:", word=outcome.word), _linked(poll, card), outcome.tone)
+
+
+def _names_people(poll: Poll, outcome: Outcome) -> bool:
+    """The word of an election has its colon already."""
+    return bool(outcome.adopted and poll.purpose == "election")
 
 
 def reminder(poll: Poll, card: MessageRef | None) -> tuple[Block, ...]:

@@ -25,15 +25,12 @@ async def test_people_move_in_stand_vote_and_read_the_result(site: Site) -> None
     for address in (KAJA, HLA):
         assert "Who leads in 2028?" in text_of(called[address])
         visitor = site.visitor()
-        print(text_of(called[address]))
         page = await visitor.reads(link_in(called[address]))
-        print(page.said)
         form = await visitor.presses("Stand", page)
         assert (
             "You stand" in (await visitor.presses("Stand", form, **{"f-statement": "For members only."})).said
         )
     public = (await site.visitor().reads("/harmattan/P-2")).said
-    print(public)
     assert "2 people stand: Kaja Petersen and Hla" in public
     assert "For members only." not in public
 
@@ -41,15 +38,11 @@ async def test_people_move_in_stand_vote_and_read_the_result(site: Site) -> None
     asked = await letters(site, days=1)
     for address in (KAJA, HLA):
         visitor = site.visitor()
-        print(text_of(asked[address]))
         page = await visitor.reads(link_in(asked[address]))
-        print(page.said)
         form = await visitor.presses("Rank answers", page)
-        print(form.text[form.text.index("<main") :][:2500])
         assert "is counted" in (await visitor.presses("Vote", form, **{"f-choice 1": "#2"})).said
     await ana.says("/vote P-3 Hla")
     told = await letters(site, days=4)
-    print(text_of(told[HLA]))
     assert "coordinator until Sun 31 Dec 2028" in text_of(told[HLA])
     assert "Elected: Hla" in (await site.visitor().reads("/harmattan/P-3")).said
     assert "Hla, until Sun 31 Dec 2028" in (await site.visitor().reads("/harmattan")).said
