@@ -168,7 +168,7 @@ _OURS: Final = {word: ours for ours, words in _FIRST for word in words.split(", 
 _BEGINNINGS: Final = frozenset(ours for ours, _ in _FIRST) | {
     "group", "help vote", "manage channels", "manage settings", "agenda", "meet", "meeting", "member", "record", "turn",
     "next speaker", "next topic", "raise hand",
-    "report", "followup", "election"}  # fmt: skip
+    "report", "followup", "election", "request", "requests", "family"}  # fmt: skip
 """Our own first words, for those who type them in another language."""
 
 BEGINS: Final = ("since", "starts", "opens")

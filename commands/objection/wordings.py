@@ -97,6 +97,10 @@ def may_choose(call: Call[Session], part: Poll) -> None:
         raise Refusal(Text("Nobody has proposed another wording for this part."))
 
 
+def has_wording(call: Call[Session], objection: Objection) -> bool:
+    return bool(objection.poll_part and objection.resolve) and objection.state in LIVE
+
+
 def buttons(call: Call[Session], objection: Objection) -> list[Button]:
     """For a facilitator. Each names the text that they have read."""
     if not objection.poll_part or not objection.resolve:

@@ -7,14 +7,15 @@ from dataclasses import replace
 from datetime import timedelta
 from typing import Any
 
-from bot.blocks import Button, Small
+from bot.blocks import Button, Small, State
 from bot.boundary import Field, Form, Input, Reply
 from bot.commands import Command
 from bot.due_dates import due_in
 from bot.feature import Call, Ending
 from bot.offers import Question, undo
 from bot.refusals import Refusal, malformed
-from bot.text import Text, Words
+from bot.text import Text, Words, verbatim
+from bot.text.phrases import sentence
 from commands.poll.api import asking
 from commands.request import guards, steps, views
 from commands.request.commands import (
@@ -66,7 +67,8 @@ def _step(
 
 
 def restore(call: Call[Session], before: Mapping[str, Any]) -> Reply:
-    return _confirm(call, Text("Undone:"), steps.restore(call, before))
+    seen = read(call, steps.restore(call, before))
+    return Reply((State(Text("Undone:"), verbatim(sentence(seen.brief))), Small(views.status(seen))))
 
 
 # The group that asks

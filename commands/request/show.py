@@ -130,7 +130,8 @@ def _need(call: Call[Session], request: OwnRequest) -> Need | None:
     seen = reading(tx, request, at, with_steps=True)
     last, due = seen.steps[-1], None
     shown: tuple[Button, ...] = (views.details(request),)
-    by_others = last.step.group_id != group_id or last.step.kind == Kind.LAPSED
+    is_ended_here = last.step.kind in (Kind.WITHDRAWN, Kind.ACCEPTED) and request.holder_id == group_id
+    by_others = last.step.group_id != group_id or last.step.kind == Kind.LAPSED or is_ended_here
     only_looks = request.is_unknown or (request.is_offer and not asks and request.holder_id == 0)
     if is_offered and not (asks and request.is_theirs):
         text, shown = views.to_answer(seen), (views.take(request),)

@@ -77,7 +77,8 @@ def take(
         )  # fmt: skip
         _enter(call, side, side.group_id if kind is Kind.LAPSED else group_id, f"request.{kind}", facts)
         only_looks = now.state == Status.OFFERED and side.group_id != request.asker_id
-        if not ((is_own and call.seat_or_none) or leaves or only_looks):
+        is_within = request.holder_id == request.asker_id  # One of its own members has taken it.
+        if not ((is_own and call.seat_or_none and not is_within) or leaves or only_looks):
             _tell(call, now, side)
     if kind is Kind.ANSWERED and group_id != request.asker_id:
         news.note_by_mail(tx, request.asker_id, call.at)
