@@ -103,5 +103,5 @@ async def test_a_facilitator_without_a_chat_follows_up_and_reports(site: Site) -
     form = await browser.presses("Follow-up", await browser.reads("/harmattan/D-1"))
     await browser.presses("Save", form, **{"f-state done=": "1", "f-note": "It is online."})
     page = await site.visitor().reads("/harmattan/D-1")
-    assert "1 Data Done Sat 2 Jan It is online. 2 Users Under way, late. ben due" in page.said
+    assert "1 Data Done Sat 2 Jan 2027 It is online. 2 Users Under way, late. ben due" in page.said
     assert "Follow-up</button>" not in page.text
