@@ -37,6 +37,8 @@ class Decided(Protocol):
 
     @property
     def poll_key(self) -> str: ...
+    @property
+    def is_in_force(self) -> bool: ...
 
 
 class Add(Command):

@@ -111,6 +111,7 @@ async def test_what_was_set_aside_is_no_decision_in_a_report(world: World) -> No
     for each in (world.person("eve"), ben):
         await says(each, "/decision sign D-1")
     await says(world.person("cleo"), '/decision rule D-1 set-aside "Nobody weighed it"')
+    assert "no longer counts" in (await dan.says('/action "Do it" decision:D-1')).text
     assert "No decisions." in (await dan.says("/report 2026")).text
     assert "Adopt? Set aside on appeal." in await on_page(dan, "report show", period="2026")
 

@@ -64,6 +64,8 @@ def test_what_the_public_may_read() -> None:
         "poll list": ("polls",),
         "objection show": ("O-",),
         "objection list": ("comments",),
+        "objection table": ("answers",),
+        "report show": ("report", "2000"),
         "decision show": ("D-",),
         "decision list": ("decisions",),
         "rota show": ("R-", "T-"),
