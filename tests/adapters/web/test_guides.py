@@ -6,7 +6,9 @@ import re
 from urllib.parse import urldefrag, urljoin
 
 from adapters.web.guides import FOLDER
+from adapters.web.links import Pass
 from tests.adapters.web.site import Site
+from tests.adapters.web.test_mailed_news import Six
 from tests.browser import Browser, faults, overflow
 
 
@@ -27,7 +29,7 @@ async def test_from_the_first_page_each_link_leads_to_a_guide(site: Site) -> Non
                 places.add((to, place))
     assert {f"{site.url}/help/guides/{each.stem}" for each in (FOLDER / "guides").glob("*.md")} <= set(pages)
     assert [(to, place) for to, place in places if place and f'id="{place}"' not in pages[to]] == []
-    for odd in ("/help", "/help/nothing", "/help/commands.py", "/help/%2e%2e/pyproject.toml"):
+    for odd in ("/help", "/help/nothing", "/help/commands.py", "/help/..%2fpyproject.toml"):
         assert (await visitor.reads(odd)).address == f"{site.url}/help/"
 
 
@@ -37,3 +39,21 @@ async def test_everybody_can_read_them_on_a_phone(site: Site, browser: Browser) 
             await page.goto(f"{site.url}/help/{address}")
             assert not await faults(page)
             assert await overflow(page) <= 0
+
+
+async def test_each_way_in_the_guide_of_tasks_is_there(site: Site) -> None:
+    """Presses what stands in bold, one after the other."""
+    await Six(site).begins()
+    ana, text = site.visitor(), (FOLDER / "guides" / "tasks.md").read_text("utf-8")
+    await ana.presses("Settings", await ana.reads(site.platform.links.link(Pass("ana"))))
+    ways = re.findall(r"^- \*\*In the browser:\*\*(.*)", text, re.MULTILINE)
+    assert len(ways) >= 8
+    for way in ways:
+        await site.world.passes(hours=49 if "Call for comments" in way else 0)  # The page is public by then.
+        page = await ana.reads("/coastal-data-wg")
+        for label in re.findall(r"\*\*(.+?)\*\*", way):
+            who = re.search(
+                f'name="pick" value="([^"]+)"><span>{"Ana" if "own name" in way else "Ben"}', page.text
+            )
+            page = await ana.presses(label, page, **({"pick": who[1]} if who and label == "Send" else {}))
+            assert page.status == 200, (way, page.said)

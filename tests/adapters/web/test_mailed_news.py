@@ -167,7 +167,7 @@ async def test_the_result_of_a_public_group_can_be_forwarded(site: Site) -> None
     page = await stranger.reads(stop)
     action, sent = page.sends("Stop them")
     assert (await stranger.sends(action, {**sent, "press": pack("me", ())})).status == 403
-    await stranger.presses("Stop them", page)
+    assert "No e-mails" in (await stranger.presses("Stop them", page)).said
     assert (await stranger.reads("/inbox")).status == 403, "it signs nobody in"
     (confirmed,) = site.letters.take()
     assert "If that was not you" in text_of(confirmed)
@@ -202,3 +202,35 @@ async def test_results_of_two_groups_share_an_e_mail_from_convenor(site: Site) -
         "(Harmattan)",
         "(Sahel)",
     ]
+
+
+async def test_who_chose_one_e_mail_a_week_reads_each_result_there_once(site: Site) -> None:
+    await founded(site)
+    await joins(site, amina := site.visitor())
+    ana = site.world.person("ana")
+    await ana.says('/poll open "Tea?" closes:"9 december 12:00"')
+    await site.world.passes(days=1)
+    (mail,) = site.letters.take()
+    await amina.presses("One a week", await amina.reads(str(mail["List-Unsubscribe"]).strip("<>")))
+    await site.world.passes_until(day(9, 11))
+    site.letters.take()
+    await site.world.passes_until(day(22, 0))
+    (week,) = site.letters.take()
+    assert (sent_at(week), week["Subject"]) == (day(14, 9), "This week: 1 not decided")
+    assert text_of(week).count("Tea?") == 1
+
+
+async def test_no_minutes_are_sent_of_a_meeting_that_goes_on(site: Site) -> None:
+    await founded(site)
+    await joins(site, site.visitor())
+    ana = site.world.person("ana")
+    await ana.says('/meet "8 december 14:00"')
+    await site.world.passes_until(day(8, 14, 5))
+    site.letters.take()
+    assert "The minutes are in the channel." in (await ana.says("/meeting take end")).text
+    await site.world.passes(minutes=1)
+    assert (await ana.presses("Undo")).ok
+    await site.world.passes(minutes=20)
+    assert not site.letters.take()
+    await site.world.passes(hours=5)
+    assert [each["Subject"] for each in site.letters.take()] == ["Minutes: Harmattan met Tue 8 Dec"]
