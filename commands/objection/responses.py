@@ -19,7 +19,7 @@ LISTED, ON_PAGE = 10, 200
 
 
 def must_ask_everybody(call: Call[Session], poll: Poll) -> None:
-    if not poll.asks_everybody or poll.method == "signatures":
+    if poll.method != "comments":
         raise Refusal(Text("Only a call for comments has a table of answers."))
 
 

@@ -33,6 +33,7 @@ async def test_people_move_in_stand_vote_and_read_the_result(site: Site) -> None
     public = (await site.visitor().reads("/harmattan/P-2")).said
     assert "2 people stand: Kaja Petersen and Hla" in public
     assert "For members only." not in public
+    assert "Stand by Sun 13 Dec" in (await site.visitor().reads("/harmattan/polls")).said
 
     await site.world.passes(days=3)
     asked = await letters(site, days=1)
