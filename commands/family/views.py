@@ -64,5 +64,6 @@ def buttons(link: Link, group_id: int) -> tuple[Button, ...]:
     if not is_larger:
         return (ends,)
     if is_proposed:
-        return blocks.button(Text("Agree"), "family accept", group_id, part=link.key, seen=version(link)), ends
+        agree = blocks.button(Text("Agree"), "family accept", group_id, part=link.key, seen=version(link))
+        return agree, ends
     return blocks.button(Text("Extend mandate"), "family extend", group_id, part=link.key), ends
