@@ -18,7 +18,6 @@ from storage.outbox import OUTBOX, PARKED, PENDING, SENDING
 
 COMPARE: Final = "webhook compare"
 """A timer: a decision may have changed. Its subject is the group's id and the short id: "7/D-4"."""
-_NO_CHANGE: Final = ("decision.dissented", "decision.scheduled", "decision.signed", "decision.accepted")
 FAILING_FROM: Final = 6
 """Tries of one message, which take about 20 minutes."""
 
@@ -82,10 +81,9 @@ def by_key(key: str) -> Statement:
     return sa.select(WEBHOOK).where(WEBHOOK.c.key == key)
 
 
-def note_entry(tx: Transaction, group_id: int, kind: str, short: str, at: datetime) -> None:
-    """The record has a new entry about a decision, or a part of one. So no way to change a decision passes receivers
-    by."""
-    if kind not in _NO_CHANGE and of_group(tx, group_id):
+def compare_soon(tx: Transaction, group_id: int, short: str, at: datetime) -> None:
+    """This decision, or part of one, may have changed. Receivers hear of it if it has."""
+    if of_group(tx, group_id):
         outbox.add_timer(tx, COMPARE, f"{group_id}/{short.partition('.')[0]}", at)
 
 

@@ -13,7 +13,7 @@ from typing import Any, Final, Generic, Self
 
 from pydantic import BaseModel, ConfigDict, ValidationError, model_validator
 
-from adapters.console.stage import Step
+from adapters.console.stage import Post, Step
 from adapters.web.feeds import JSON
 from adapters.web.limits import RateLimit
 from adapters.web.links import Pass
@@ -27,7 +27,7 @@ from bot.ports import T, Unavailable
 from bot.refusals import Why
 from bot.system import new_key
 from bot.text import Words
-from bot.text.plain import plain_form, plain_reply, pressable
+from bot.text.plain import plain, plain_form, plain_reply, pressable
 from bot.text.writer import PlainMarkup, write
 
 PATH: Final = "/api/commands"
@@ -66,6 +66,14 @@ class Api(Generic[T]):
     def __init__(self, services: Services[T], starting: Starting[T]) -> None:
         self._engine, self._clock, self._starting = services.engine, services.clock, starting
         self._requests = RateLimit(services.clock, A_MINUTE, timedelta(minutes=1))
+        commands = [spec.command for spec in self._engine.specs.values()]
+        self._paths = {
+            name: each.path
+            for each in commands
+            for name in (each.short, *each.also)
+            if name and name not in self._engine.specs
+        }
+        """By their other names: "vote" is "poll vote"."""
         services.serve("POST", PATH, self.answer)
 
     async def answer(self, arrived: HttpRequest) -> HttpResponse:
@@ -95,19 +103,29 @@ class Api(Generic[T]):
         """The same request with the same `once` is done once."""
         digest = sha256(f"{account} {once} {sent.model_dump_json()}".encode()).hexdigest()
         door = Door.LINE if sent.line else Door.PRESS if sent.press else Door.FORM
+        path = sent.path.removeprefix("/") or sent.press
         # In a chat only the platform knows who may start a group in a channel.
         may_start = account.platform == MAILED and await self._starting.may_start(Pass(account.user), "")
         request = Request(
-            f"api {digest}", account, ChannelRef.private(account), door, line=sent.line, path=sent.path or sent.press,
-            given=sent.values, draft=sent.draft, known=PlatformFacts(by_token=True, may_start=may_start),
+            f"api {digest}", account, ChannelRef.private(account), door, line=sent.line,
+            path=self._paths.get(path, path), given=sent.values, draft=sent.draft,
+            known=PlatformFacts(by_token=True, may_start=may_start),
         )  # fmt: skip
         answer = await self._engine.handle(request)
         if isinstance(answer, Form):
             why: Why | None = Why.INCOMPLETE
-            text = plain_form(answer, answer.reader)
+            text, posts = plain_form(answer, answer.reader), []
         else:
             why, text = answer.why, plain_reply(answer, answer.reader)
-        step = Step(self._clock.now(), name, sent.line or request.path, why is None, why, text, ())
+            posts = [
+                Post(
+                    f"dm:{name}" if to.is_private else f"#{to.channel}",
+                    plain(view.blocks, view.reader),
+                    is_edit,
+                )
+                for to, view, is_edit in answer.posts
+            ]
+        step = Step(self._clock.now(), name, sent.line or request.path, why is None, why, text, tuple(posts))
         return _json(_STATUS.get(why, 200), step.to_json() | _next_steps(answer))
 
     def _refused(

@@ -6,20 +6,24 @@ The answer to who posted it, and the inbox of coordinators, both take their word
 from __future__ import annotations
 
 import asyncio
+import logging
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from datetime import datetime, timedelta
 from math import ceil
 from typing import Final, TypeGuard
 
-from bot.addresses import ChannelRef
+from bot.addresses import AccountRef, ChannelRef
 from bot.blocks import Block, Buttons, Paragraph, State
-from bot.boundary import Reply
-from bot.jobs.courier import CARD_REST
+from bot.boundary import Reply, View
+from bot.feature import Registry
+from bot.jobs.courier import CARD_REST, content_of
 from bot.parse.spec import UNDO
-from bot.ports import Clock, Outage, Post, Store, T, Unavailable, Unposted, platform_name
+from bot.ports import Clock, Outage, OutboxMessage, Post, Store, T, Unavailable, Unposted, platform_name
 from bot.refusals import HELD, Hindrance, split_trouble
 from bot.text import At, Code, Plural, Text, Words, changed
+
+log = logging.getLogger(__name__)
 
 PATIENCE: Final = timedelta(seconds=1.5)
 """How long an answer waits to see whether its messages could be posted."""
@@ -36,6 +40,29 @@ _ONLY_SAVED: Final = {
 }
 """The same for what is posted by editing a card. It counts all the same, so the rest of the answer stays."""
 _IN_VAIN: Final = (Hindrance.NO_CHANNEL, Hindrance.POSTS_ONLY, Hindrance.ARCHIVED, Hindrance.UNFIT)
+
+
+async def with_posts(
+    reply: Reply, posts: Sequence[Post], who: AccountRef, store: Store[T], registry: Registry[T], at: datetime
+) -> Reply:
+    """The answer with what is posted now in the channels of this person's groups, or to them in private."""
+
+    def readable(tx: T) -> Iterable[tuple[ChannelRef, View, bool]]:
+        for post in dict.fromkeys(posts):
+            place = ChannelRef.parse(post.address)
+            if place.is_private:
+                may_read = place == ChannelRef.private(who)
+            else:
+                may_read = tx.context(who, place, None).seat is not None
+            message = OutboxMessage(0, post.kind, post.subject, post.address, False, "", 0, None, None)
+            if may_read and post.at <= at and (view := content_of(tx, registry, message, at)):
+                yield place, view, post.is_edit
+
+    try:
+        return replace(reply, posts=await store.read(lambda tx: tuple(readable(tx))))
+    except Exception:  # The command was done. An error would say that it was not.
+        log.exception("posts not read", extra={"action": "posts_not_read"})
+        return reply
 
 
 async def with_delivery(

@@ -39,7 +39,7 @@ from commands.decision.work import (
 )
 from commands.poll.api import results
 from commands.poll.api.results import Outcome, part_lists
-from storage import news, outbox, record
+from storage import news, outbox, record, webhooks
 from storage.groups import groups, people, seats
 from storage.polls import decisions, over, progress
 from storage.polls.decisions import Decision, DecisionState
@@ -250,6 +250,7 @@ def action_changed(call: Call[Session], event: ActionChanged) -> None:
     whole = decisions.of_poll_number(call.tx, event.group_id, part_of(event.poll, "p")[0])
     if whole is not None:
         _plan(call, whole, is_answered=False)
+        webhooks.compare_soon(call.tx, whole.group_id, whole.short, call.at)
 
 
 def _is_asked_about(whole: Decision, history: History, now: Progress) -> bool:

@@ -62,10 +62,10 @@ def sweep(call: Call[Session], command: Sweep) -> Reply:
 
 def _count_day(call: Call[Session], state: Forgetting) -> None:
     box = news.mailbox(call.tx, state.person_id)
-    came_back = box is not None and box.refused_at is not None and box.refused_at >= state.at
+    has_bounced = box is not None and box.refused_at is not None and box.refused_at >= state.at
     if state.days < NOTICE:
         forgetting.keep(call.tx, state)
-    elif state.is_warned and not came_back:
+    elif state.is_warned and not has_bounced:
         forgetting.keep(call.tx, state)
         outbox.add_timer(call.tx, Forget.path, str(state.person_id), call.at)
     else:
@@ -79,9 +79,7 @@ def _warn(call: Call[Session], person_id: int) -> None:
     is_unknown = box is None or box.account is None
     forgetting.keep(tx, Forgetting(person_id=person_id, at=call.at, counted_at=call.at, is_warned=is_unknown))
     for account in () if is_unknown else links.accounts(tx, person_id):
-        web = call.web
-        if account.platform != MAILED or (web is not None and web.mails and web.address_of(tx, account)):
-            outbox.post_once(tx, WARNING, str(person_id), str(ChannelRef.private(account)), call.at)
+        outbox.post_once(tx, WARNING, str(person_id), str(ChannelRef.private(account)), call.at)
 
 
 def _text(days: int) -> Words:
@@ -97,8 +95,12 @@ def warning(context: MessageContext[Session]) -> View | None:
     state, box = forgetting.of_person(context.tx, person_id), news.mailbox(context.tx, person_id)
     if state is None or state.is_kept or box is None:
         return None
+    account, web = ChannelRef.parse(context.address).account, context.registry.web
+    if account.platform == MAILED and not (web and web.mails and web.address_of(context.tx, account)):
+        return None  # No e-mail would leave, and yet it would count as arrived.
     stays = Paragraph(Text("Votes, polls and actions stay, with a number in place of your name."))
-    blocks = Paragraph(_text(NOTICE)), stays, Buttons((_KEEP,))
+    signed = Paragraph(Text("If you signed an open letter, your signature goes."))
+    blocks = Paragraph(_text(NOTICE)), stays, signed, Buttons((_KEEP,))
     return View(blocks, box.reader, push=Text("Your data will be erased"), once_posted=Warned.path)
 
 

@@ -52,7 +52,7 @@ async def test_it_is_declared_in_the_word_of_the_rules_and_says_so(
 @pytest.mark.parametrize(
     "lines",
     [
-        pytest.param([f"ana: {DECIDE}"], id="alone"),
+        pytest.param([HERE, f"ana: {DECIDE}", "ana: /member remove @dan reason:Loud"], id="removed"),
         pytest.param([HERE, 'ana: /call "We ask three operators for data"'], id="no meeting agreed"),
         pytest.param([HERE, f"ana: {DECIDE}", 'cleo: /object P-1 "Why three?"'], id="objection"),
         pytest.param(
@@ -64,7 +64,6 @@ async def test_it_is_declared_in_the_word_of_the_rules_and_says_so(
         pytest.param(
             [HERE, f"ana: {DECIDE}", 'ana: /poll cancel P-1 "Oops"', "ana: /poll reopen P-1"], id="hidden"
         ),
-        pytest.param(["ana: /meeting come here who:Eve", f"ana: {DECIDE}"], id="a guest"),
     ],
 )
 async def test_else_a_person_declares_it(world: World, lines: list[str]) -> None:
@@ -74,9 +73,24 @@ async def test_else_a_person_declares_it(world: World, lines: list[str]) -> None
     assert "declares the outcome by" in (await ana.says("/poll show P-1")).text
 
 
+async def test_where_silence_is_agreement_the_chair_needs_no_list(world: World) -> None:
+    ana, *_ = await meeting(world)
+    await play(world, f"ana: {DECIDE}")
+    await world.passes(days=8)
+    assert "Full consensus. Nobody objected by" in (await ana.says("/poll show P-1")).text
+
+
+@pytest.mark.parametrize("rules", [IETF, W3C])
+async def test_elsewhere_the_chair_and_a_guest_are_no_meeting(world: World, rules: str) -> None:
+    ana, *_ = await meeting(world, rules)
+    await play(world, "ana: /meeting come here who:Eve", f"ana: {DECIDE}", "ana: /vote P-1 agree")
+    await world.passes(days=15)
+    assert "declares the outcome by" in (await ana.says("/poll show P-1")).text
+
+
 async def test_a_member_cannot_make_up_a_meeting(world: World) -> None:
     """Neither by naming others, nor with an account that has just joined. The chair's list counts."""
-    ana, *_ = await meeting(world)
+    ana, *_ = await meeting(world, W3C)
     await play(world, 'ana: /call "First"')
     await world.passes(days=8)
     await play(world, "zed: /join government", 'ana: /meet "Second call" "in 1 hour"')
@@ -99,11 +113,19 @@ async def test_who_was_there_and_stands_aside_has_not_agreed(world: World) -> No
 
 
 async def test_two_people_do_not_decide_for_a_large_group(world: World) -> None:
-    ana, *_ = await meeting(world)
+    ana, *_ = await meeting(world, W3C)
     await play(world, "ana: /member import " + " | ".join(f"@p{n}, government" for n in range(16)))
     await play(world, HERE, f"ana: {DECIDE}")
     await world.passes(days=8)
     assert "declares the outcome by" in (await ana.says("/poll show P-1")).text
+
+
+async def test_who_is_away_has_the_whole_time_to_object(world: World) -> None:
+    ana, *_ = await meeting(world)
+    votes = (f"{name}: /vote P-1 agree" for name in ("ana", "ben", "cleo"))
+    await play(world, f"ana: {DECIDE}", 'dan: /away "in 20 days"', *votes)
+    await world.passes(days=2)
+    assert "declares the outcome by" in (await ana.says("/poll close P-1 sure:yes")).text
 
 
 async def test_silence_during_an_outage_is_no_agreement(world: World) -> None:

@@ -34,17 +34,18 @@ def unopposed(tx: Session, poll: Poll, at: datetime) -> Evidence | None:
         return None
     if objections.against(tx, poll.id).objections:  # Also one that was settled.
         return None
-    counted, backers = evidence(tx, poll), _backers(tx, poll)
+    trusted = {seat.number for seat in declarers(tx, poll)}
+    counted, backers = evidence(tx, poll), _backers(tx, poll, trusted)
     turnout = terms_of(tx, poll).turnout or USUAL
     needed = needed_in(tx, poll.group_id, turnout, poll.method, poll.opens_at, poll.closes_at).later
     rules = rules_of(poll)
     has_quorum = rules.quorum or rules.group_quorum or rules.groups  # Only votes reach it.
-    if (
-        (has_quorum and counted.too_few)
-        or not backers - {poll.opener}
-        or len(backers) < max(needed, rules.least)
-    ):
+    is_cut_short = at < poll.closes_at and counted.silent
+    if counted.against or is_cut_short or (has_quorum and counted.too_few):
         return None
+    if not backers - {poll.opener} or len(backers) < max(needed, rules.least):
+        # Few calls take attendance. Where no reply counts as agreement, the word of who would declare it is enough.
+        return counted if counted.assents and poll.opener in trusted else None
     in_favour = max(counted.in_favour or 0, len(backers))
     silent = min(counted.silent, counted.seats - in_favour)
     return replace(counted, in_favour=in_favour, silent=silent, too_few=False)
@@ -56,15 +57,15 @@ def _could_be_opposed(tx: Session, poll: Poll, at: datetime) -> bool:
     is_unchanged = poll.edited_at is None and all(
         each.kind in _HARMLESS for each in polls.changes(tx, poll.id)
     )
-    return was_posted and is_unchanged and not poll.late and at - poll.closes_at < _OUTAGE
+    was_running = not poll.late and at - poll.closes_at < _OUTAGE
+    return was_posted and is_unchanged and was_running and not rolls.count_removed(tx, poll.id)
 
 
-def _backers(tx: Session, poll: Poll) -> set[int]:
+def _backers(tx: Session, poll: Poll, trusted: set[int]) -> set[int]:
     """The members who were in the meeting, or agreed later. New members do not count. That somebody was there counts by
-    their own word, or by that of a person who could declare the outcome anyway."""
+    their own word, or by that of the `trusted`, who could declare the outcome anyway."""
     meeting = meetings.by_number(tx, poll.group_id, number_of(poll.agreed_in, "m"))
     assert meeting is not None, "a meeting is never deleted"
-    trusted = {seat.number for seat in declarers(tx, poll)}
     present = {
         each.participant
         for each in meetings.presence(tx, meeting.id)

@@ -53,8 +53,9 @@ async def test_lines_paths_buttons_and_windows(site: Site) -> None:
     as_played = (await ana.says("/inbox")).step.to_json()
     assert [*posted] == [*as_played, "buttons", "window", "file"]
     assert (posted["by"], posted["said"], posted["ok"], posted["code"]) == ("ben", line, True, None)
-    assert "Green tea?" in (await ana.says("/poll list")).text
-    voted = await tool.sends({"path": "poll vote", "values": {"poll": "P-1", "choice": "no", "group": "Tea"}})
+    ((channel, text, edited),) = (each.values() for each in posted["posts"])
+    assert (channel, "Green tea?" in text, edited) == ("#main", True, False)
+    voted = await tool.sends({"path": "/vote", "values": {"poll": "P-1", "choice": "no", "group": "Tea"}})
     assert "You voted" in voted["text"]
 
     opened = await tool.says("/action add")
@@ -96,6 +97,16 @@ async def test_it_has_the_rights_of_its_owner_and_cannot_outlive_itself(site: Si
     assert (await ben.says("/token revoke script")).ok
     await tool.says("/inbox")
     assert tool.status == 401
+
+
+async def test_it_reads_no_message_to_others(site: Site) -> None:
+    ana, *_ = await four(site.world)
+    tool = await tool_of(site, ana)
+    asked = await tool.says('/member import "Kaja <kaja@example.org>, government"')
+    answer = await tool.sends(asked["buttons"][0]["send"])
+    await site.world.passes(minutes=1)
+    assert [letter["To"] for letter in site.letters.take()] == ["kaja@example.org"]
+    assert (answer["ok"], answer["posts"]) == (True, [])
 
 
 async def test_a_token_is_shown_once_and_stored_as_a_hash(site: Site) -> None:

@@ -11,7 +11,9 @@ from pydantic import ValidationError
 from bot.settings import Settings
 from bot.system import VirtualClock
 from tests.adapters.web.site import Site, link_in, opened, text_of
+from tests.adapters.web.test_door import founded
 from tests.adapters.web.test_invitations import KAJA, begun, invites
+from tests.adapters.web.test_strangers import sends
 from tests.world import START, Actor, World
 
 WARNING = "In 30 days I erase your name"
@@ -115,6 +117,32 @@ async def test_nobody_is_erased_while_no_e_mail_leaves(host: Site) -> None:
         host.world.stage.clock.move(timedelta(days=1))
         await host.world.app.heartbeat.tick()
     assert await is_known(host.world, "Kaja")
+
+
+async def test_a_warning_that_cannot_be_addressed_has_not_arrived(host: Site) -> None:
+    """The operator takes the mail server away while the warning waits."""
+    await removed_by_mail(host)
+    host.letters.away = True
+    for day in range(70):
+        if day == 33:
+            host.platform.gateway.works = host.platform.links.mails = False
+            host.letters.away = False
+        host.world.stage.clock.move(timedelta(days=1))
+        await host.world.app.heartbeat.tick()
+    assert await is_known(host.world, "Kaja")
+
+
+async def test_a_guest_who_signed_a_letter_is_warned_too(host: Site) -> None:
+    await founded(host)
+    await host.world.person("ana").says(
+        '/call "Keep it open" asks:signatures text:"We ask." closes:"in 5 days"'
+    )
+    await sends(host, "/harmattan/ask/poll.sign?poll=P-1", "Sign", KAJA, name="Kaja", whom="myself")
+    await host.world.passes(days=58)
+    assert ["your signature goes" in text_of(letter) for letter in host.letters.take()] == [True]
+    assert await is_known(host.world, "Kaja")
+    await host.world.passes(days=5)
+    assert "Kaja" not in (await host.visitor().reads("/harmattan/P-1")).said
 
 
 def test_the_setting() -> None:

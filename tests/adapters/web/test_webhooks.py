@@ -138,6 +138,18 @@ async def test_many_parts_are_one_event(allowing: Site, receiver: Receiver) -> N
     assert changed["data"]["parts"] == {"1": "done", "2": "done", "3": "not-started"}
 
 
+async def test_an_action_and_undo_change_a_decision_too(allowing: Site, receiver: Receiver) -> None:
+    ana, *_ = people = await four(allowing.world)
+    await ana.says(f"/webhook add {receiver.url}")
+    await decides(people, "Green tea?", "P-1")
+    for line in ('/action add "Buy tea" poll:P-1', "/action done A-1"):
+        await ana.says(line)
+    assert receiver.take()[-1]["data"]["progress"] == "under-way"
+    await ana.says("/decision status D-1 done")
+    await ana.presses("Undo")
+    assert [each["data"]["progress"] for each in receiver.take()] == ["done", "under-way"]
+
+
 async def test_a_receiver_that_fails_gets_the_same_id_for_days_and_coordinators_hear_of_it(
     allowing: Site, receiver: Receiver, caplog: pytest.LogCaptureFixture
 ) -> None:
