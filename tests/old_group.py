@@ -12,6 +12,8 @@ import sqlalchemy as sa
 
 from storage.db.base import UtcDateTime
 from storage.outbox import OUTBOX, TIMER
+from storage.record import ENTRY
+from storage.rotas.turns import HOLDER, TURN
 from storage.tables import metadata
 
 Keys = dict[sa.Table, set[tuple[Any, ...]]]
@@ -41,6 +43,8 @@ def repeat(path: Path, before: Keys, after: Keys, weeks: int) -> None:
             for row in database.execute(f'SELECT * FROM "{table.name}"').fetchall():
                 if tuple(row[each.name] for each in table.primary_key) not in keys:
                     continue
+                if table is HOLDER and (row["turn_id"],) not in added[TURN]:
+                    continue  # Else one turn would have hundreds of people.
                 changed = _changed(table, row, added)
                 columns = [table.c[name] for name in row.keys()]  # noqa: SIM118 - a row gives its values
                 copies = (
@@ -55,7 +59,7 @@ def repeat(path: Path, before: Keys, after: Keys, weeks: int) -> None:
 
 def _changed(table: sa.Table, row: sqlite3.Row, added: Keys) -> set[sa.Column[Any]]:
     """The columns in which copies of a row differ: times, ids of what is copied, and what must be unique."""
-    changed = {OUTBOX.c.subject}
+    changed = {OUTBOX.c.subject, ENTRY.c.subject}
     for column in table.c:
         targets = [key.column.table for key in column.foreign_keys] or [table] * (column.name == "id")
         if isinstance(column.type, UtcDateTime) or any(

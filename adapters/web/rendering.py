@@ -393,13 +393,14 @@ def form_button(blocks: Iterable[Block]) -> Button | None:
 
 
 def _bar(numbers: Sequence[int], length: int, most: int) -> str:
-    """One part after the other, in a frame of its `length`; the longest of all rows is `most`."""
+    """One part after the other, in a frame of its `length`; the longest of all rows is `most`. Parts come in the
+    order for, against, neither. Of a longer scale only the first one has a colour."""
 
     def parts() -> Iterator[str]:
         start = 0
         for place, number in enumerate(numbers):
             if number:
-                style = "for" if not place else "against" if place == len(numbers) - 1 else "apart"
+                style = "for" if not place else "against" if place == 1 and len(numbers) <= _FEW else "apart"
                 size = 'y="2" height="6"' if style == "apart" else 'height="10"'
                 yield f'<rect class="{style}" x="{start}" width="{number}" {size}/>'
             start += number

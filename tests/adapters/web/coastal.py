@@ -87,6 +87,7 @@ async def at_work(coastal: Coastal) -> None:
         hana,
         "Add note",
         await hana.reads(f"{AT}/ask/meeting.note?meeting=M-1"),
+        meeting="M-1",
         text="The harbours want a test.",
     )
     await site.world.passes(days=8)

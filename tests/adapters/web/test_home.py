@@ -54,6 +54,7 @@ async def test_what_comes_first_on_each_page(site: Site) -> None:
         assert tag in decision.text
     minutes = await stranger.reads(f"{AT}/M-1")
     assert headings(minutes)[0] == "Minutes of 4 December 2026"
+    assert "The harbours want a test." in minutes.said
     assert "Who was there" in headings(minutes)
     assert (
         "Coastal Data WG (2026). Minutes of 4 December 2026. Meeting M-1 of 4 December 2026." in minutes.said
