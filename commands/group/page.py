@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Sequence
 
-from bot.blocks import Area, Block, Button, Buttons, Entry, Facts, Heading, Paragraph, State, button
+from bot.blocks import Area, Block, Button, Buttons, Entry, Facts, Heading, Paragraph, Small, State, button
 from bot.boundary import Reply
 from bot.charters import read_charter
 from bot.feature import Call
@@ -34,14 +34,24 @@ def show(call: Call[Session]) -> Reply:
     blocks, rows, links = _parts(call, {entry.id for entry in waiting})
     facts = Facts(tuple({**dict(_facts(call)), **dict(rows)}.items()))
     beside = Heading(Text("Who we are"), Area.BESIDE)
+    purpose = (Paragraph(verbatim(about)),) if about else ()
     if not is_home:
         top: list[Block] = [Heading(verbatim(group.name))]
         if group.stage is Stage.CLOSED:
             ended = Text("This group ended on {day}. Its record stays here.", day=Day(group.last_at))
             top.append(State(Text("Closed", context="group"), ended))
-        return Reply((*top, Paragraph(views.unchecked(about)), *blocks, beside, facts, _ways_on(call, links)))
+        return Reply(
+            (
+                *top,
+                *purpose,
+                Small(views.unchecked(group.name)),
+                *blocks,
+                beside,
+                facts,
+                _ways_on(call, links),
+            )
+        )
     more = (Buttons((Button(Text("Open inbox"), "me"),)),) if len(needs) > WAITING else ()
-    purpose = (Paragraph(verbatim(about)),) if about else ()
     return Reply(
         (
             Heading(what_waits(len(needs))),

@@ -67,14 +67,13 @@ def read(tx: Session, meeting: Meeting, *, is_member: bool) -> tuple[Words, ...]
     packed = texts[0 if is_member else 1] if texts else ""
     if not packed:
         return ()
-    names = record.names(tx, meeting.group_id)
 
     def show(arg: Arg) -> Arg:
         if not isinstance(arg, str) or not arg.startswith(_MARK):
             return arg
         field, _, number = arg.removeprefix(_MARK).partition(" ")
         if field == _NAME:
-            return names.get(int(number)) or Text("Somebody")
+            return record.name_of(tx, meeting.group_id, int(number)) or Text("Somebody")
         return record.opening(tx, meeting.group_id, int(number), field) or Text("(the text was erased)")
 
     blocks = unpack_reply(packed).blocks

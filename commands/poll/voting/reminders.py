@@ -58,8 +58,8 @@ def nudge(call: Call[Session], command: Nudge) -> Reply:
     if by_mail or not homes:
         told.append(
             Plural(
-                "{n} person is reminded by e-mail, today or tomorrow.",
-                "{n} people are reminded by e-mail, today or tomorrow.",
+                "{n} person is reminded in their next e-mail.",
+                "{n} people are reminded in their next e-mail.",
                 n=len(by_mail),
             )
         )

@@ -73,7 +73,9 @@ async def test_what_comes_first_on_each_page(site: Site) -> None:
     assert "load the page again" in (await hana.presses("Remind voters", question)).said
     question = await hana.reads(f"{AT}/P-6")
     site.letters.take()
-    assert "5 people are reminded by e-mail" in (await hana.presses("Remind voters", question)).said
+    assert (
+        "5 people are reminded in their next e-mail" in (await hana.presses("Remind voters", question)).said
+    )
     await site.world.passes(days=1)
     assert sum("Meet in Lamu?" in text_of(letter) for letter in site.letters.take()) == 5
     form = await hana.presses("Cancel poll", await hana.reads(f"{AT}/P-6"))
