@@ -83,9 +83,9 @@ async def test_a_report_counts_its_period_and_no_other(world: World) -> None:
 
     year = (await cleo.says("/digest now 2026")).text
     assert year.startswith(
-        "Tea, 2026\n3 decisions. 1 done, 1 under way, 1 late.\n"
+        "Tea, 2026\n3 decisions. 1 done, 1 under way. 1 is late.\n"
         "Voted: government 100 %, private sector 100 %, civil society 25 %.\nObjections: 1, answered.\n"
-        "Members: 4.\nFacilitators: 1 person removed.\nActions by label\nC5 Trust: 1 done, 1 under way, 1 late."
+        "Members: 4.\nFacilitators: 1 person removed.\nActions by label\nC5 Trust: 1 done, 1 under way. 1 is late."
     ), year
     now = (await cleo.says("/report")).text
     assert now.startswith("Tea, 2027\nNo decisions.\nEarlier decisions: 1 done.\nMembers: 3.")
@@ -94,6 +94,8 @@ async def test_a_report_counts_its_period_and_no_other(world: World) -> None:
     copied = (await cleo.presses("Copy as text")).text
     assert "D-2 Milk? Passed. Under way, late." in copied
     assert "Voted: 75 %." in copied, "it is for others, who must not learn how often one person voted"
+    await says(ana, *(f"/member role @{name} facilitator until:2027-03-31" for name in ("ben", "cleo")))
+    assert "Members: 3. 2 terms end Wed 31 Mar." in (await cleo.says("/report")).text
     assert "Balance" in await on_page(cleo, "report show", period="2026")
     assert "2031 has not begun." in (await cleo.says("/digest now 2031")).text
     assert "This group began on" in (await cleo.says("/report 2025")).text
@@ -175,6 +177,9 @@ async def test_nobody_floods_a_stranger_with_reports(world: World) -> None:
     ana, _, _ = await three(world)
     await says(world.person("zoe"), "/group create Secret", channel="#secret")
     assert not (await ana.says("/report schedule quarter receiver:Secret")).ok
+    await says(world.person("zoe"), "/group set public:yes", channel="#secret")
+    await world.passes(days=3)
+    assert "does not know your group" in (await ana.says("/report schedule quarter receiver:Secret")).text
     await says(ana, *('/report write "Hello"',) * 3)
     assert "Send the next one tomorrow." in (await ana.says('/report write "Hello"')).text
 
