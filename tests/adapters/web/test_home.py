@@ -191,3 +191,24 @@ async def test_bad_input_says_what_to_do_and_keeps_what_was_typed(site: Site) ->
     assert 'value="hana at example"' in wrong.text
     hostile = await hana.reads(f'{AT}/ask/poll.open?"><script>=1')
     assert "<script>" not in hostile.text
+
+
+async def test_a_group_in_a_chat_has_a_head_without_an_address(site: Site) -> None:
+    """Kaja reads e-mail, and is in two groups."""
+    ana, kaja = site.world.person("ana"), site.visitor()
+    for name in ("Tea", "Milk"):
+        assert (await ana.says(f"/group create {name}", f"#{name}")).ok
+        assert (await ana.says("/member import Kaja <kaja@example.org>, facilitator", f"#{name}")).ok
+        assert (await ana.presses("Send invitations")).ok
+        await site.world.passes(minutes=1)
+        invitation = await kaja.reads(link_in(site.letters.take()[-1]))
+        new = await kaja.presses("New", invitation)
+        assert f"New in {name}" in new.said
+    posted = await sends(
+        kaja, "Ask 2 people", await kaja.presses("Question", new), question="Oat?", text="It is cheap."
+    )
+    assert "Milk Decisions Meetings Actions New Kaja" in posted.said
+    assert "Oat?" in (await ana.says("/poll list", "#Milk")).text
+    call = await kaja.presses("Call for consensus", new)
+    assert "Posted: Soy" in (await sends(kaja, "Ask 2 people", call, question="Soy")).said
+    assert "It is cheap." in (await kaja.presses("Read and vote", await kaja.reads("/inbox"))).said
