@@ -43,17 +43,16 @@ async def test_everybody_can_read_them_on_a_phone(site: Site, browser: Browser) 
 
 async def test_each_way_in_the_guide_of_tasks_is_there(site: Site) -> None:
     """Presses what stands in bold, one after the other."""
-    await Six(site).begins()
+    await (six := Six(site)).begins()
     ana, text = site.visitor(), (FOLDER / "guides" / "tasks.md").read_text("utf-8")
     await ana.presses("Settings", await ana.reads(site.platform.links.link(Pass("ana"))))
     ways = re.findall(r"^- \*\*In the browser:\*\*(.*)", text, re.MULTILINE)
     assert len(ways) >= 8
     for way in ways:
         await site.world.passes(hours=49 if "Call for comments" in way else 0)  # The page is public by then.
-        page = await ana.reads("/coastal-data-wg")
+        reader = six.browsers["Ben"] if "own name" in way else ana
+        page = await reader.reads("/coastal-data-wg")
         for label in re.findall(r"\*\*(.+?)\*\*", way):
-            who = re.search(
-                f'name="pick" value="([^"]+)"><span>{"Ana" if "own name" in way else "Ben"}', page.text
-            )
-            page = await ana.presses(label, page, **({"pick": who[1]} if who and label == "Send" else {}))
+            ben = re.findall('name="pick" value="([^"]+)"><span>Ben', page.text)
+            page = await reader.presses(label, page, **({"pick": ben[0]} if label == "Send" else {}))
             assert page.status == 200, (way, page.said)
