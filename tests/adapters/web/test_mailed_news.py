@@ -17,6 +17,7 @@ from bot.record.published import read_fingerprint
 from bot.system import new_key
 from tests.adapters.web.site import Site, Visitor, link_in, text_of
 from tests.adapters.web.test_door import MAIL, asked, founded, joins
+from tests.browser import Browser, faults
 from tests.world import text_of as said
 
 OTHERS = ("Ben", "Chloe", "Diego", "Efua", "Hana")
@@ -139,6 +140,8 @@ async def test_six_people_live_two_weeks_without_a_chat(site: Site) -> None:
     assert "Passed" in (await stranger.reads(titles[report])).said, (
         "the group is private: the link is his own"
     )
+    await stranger.presses("Add minority view", await stranger.reads(titles[report]))
+    assert (await stranger.reads("/inbox")).status == 403, "a title signs nobody in"
     assert GROUP in (await stranger.reads(titles[f"Open {GROUP}:"])).said
 
 
@@ -234,3 +237,22 @@ async def test_no_minutes_are_sent_of_a_meeting_that_goes_on(site: Site) -> None
     assert not site.letters.take()
     await site.world.passes(hours=5)
     assert [each["Subject"] for each in site.letters.take()] == ["Minutes: Harmattan met Tue 8 Dec"]
+
+
+async def test_a_result_to_forward_tells_nobody_s_vote(site: Site, browser: Browser) -> None:
+    await founded(site)
+    await joins(site, amina := site.visitor())
+    ana, ben = site.world.people("ana", "ben")
+    await ben.says("/join government")
+    await amina.presses("No", await amina.reads(await asked(site, "Tea?", "group_threshold:majority")))
+    for who in (ana, ben):
+        await who.says("/vote P-1 yes")
+    await ana.says("/poll close P-1")
+    assert "civil society" in (await ana.says("/poll show P-1")).text
+    await site.world.passes(days=1)
+    mail = site.letters.take()[-1]
+    assert mail["Subject"] == "Did not pass: Tea?"
+    assert "civil society" not in text_of(mail), "she is alone there"
+    async with browser.page(width=320) as page:
+        await page.set_content(html_of(mail))
+        assert not await faults(page)
