@@ -86,6 +86,17 @@ async def test_who_coordinates_by_a_role_of_the_platform_stays_when_that_counts_
     assert (await cho.says("/member role @ben facilitator")).ok
 
 
+async def test_a_coordinator_who_came_by_a_role_stays_without_it(world: World) -> None:
+    ana, chi = (await group(world, "ben"))[0], world.person("chi")
+    await chi.gets("@delegates")
+    await ana.says("/member add @delegates")
+    await chi.says("/member away tomorrow")
+    assert (await ana.says("/member role @chi coordinator")).ok
+    await formed(world)
+    assert "no longer counts" in (await ana.says("/member remove @delegates")).text
+    assert await roles(world, Role.COORDINATOR) == {"ana": "", "chi": ""}
+
+
 # By any order of commands
 
 TRIES = (
@@ -125,10 +136,11 @@ TRIES = (
 
 @pytest.mark.parametrize("seed", range(4))
 async def test_no_coordinator_takes_the_place_of_another(world: World, seed: int) -> None:
-    """Only Ana acts. Chi came by a role, and is called like somebody on the list."""
+    """Only Ana acts. Chi came by a role, and Ben is called like somebody on the list."""
     chance = Random(seed)
-    ana, ben, *_ = await group(world, "ben", "dan", "eve")
-    await ana.says("/member import Chi")
+    ana, ben = (await group(world, "dan", "eve"))[0], world.person("ben")
+    await ana.says("/member import Ben, , observer")
+    await ana.says("/member add @ben")
     await world.person("chi").gets("@delegates")
     await ben.gets("@staff")
     await ana.says("/member add @delegates")
@@ -146,7 +158,7 @@ async def test_no_coordinator_takes_the_place_of_another(world: World, seed: int
             line.format(
                 other=other.name.split()[0].lower(),
                 Other=other.name,
-                anybody=chance.choice(("ana", "dan", "eve", "zoe")),
+                anybody=chance.choice(("dan", "eve", "zoe")),
                 role=chance.choice(("delegates", "staff")),
                 lower=chance.choice(("observer", "member", "facilitator")),
                 day=chance.choice(("today", "tomorrow", "2027-02-01")),
@@ -158,6 +170,8 @@ async def test_no_coordinator_takes_the_place_of_another(world: World, seed: int
             await world.passes(days=chance.choice((1, 8)))
         elif line == "loses":
             await world.person("chi").loses("@delegates")
+        elif "{role}" in line:  # The platform has to tell who has it.
+            await ana.says(tried[-1])
         else:
             await world.sends(ana.request(tried[-1]))
         now = {seat.id: seat for seat in (await seats_of(world)).values()}
