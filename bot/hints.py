@@ -10,15 +10,13 @@ from bot.boundary import Answer, Door, Reply
 from bot.feature import Call
 from bot.offers import EDIT, YES
 from bot.parse import drafts
+from bot.parse.command_names import is_record
 from bot.parse.tokenizer import LETTERED
-from bot.parse.word_kinds import bare, takes_people
+from bot.parse.word_kinds import bare, joined, takes_people, takes_text, takes_time
 from bot.ports import T
 from bot.ready import PreparedCommand
-from bot.refusals import NotUnderstood, Refusal, Why
+from bot.refusals import NotUnderstood, Refusal, Why, use_a_button
 from bot.text import Text
-
-_SHOWN = 200
-"""Characters of the words that were not understood."""
 
 
 def can_be_edited(reply: Reply, ready: PreparedCommand[T]) -> bool:
@@ -44,18 +42,24 @@ def misread(refusal: Refusal, ready: PreparedCommand[T]) -> NotUnderstood | None
     spec, words, line = ready.spec, ready.words, ready.request.line.lower()
     noun = spec.path.partition(" ")[0]
     is_guess = spec.is_about_thing and f"{noun} " in line and spec.path not in line
-    is_talk = words and bare(words, mentions=False) == words and not LETTERED.fullmatch(words[0].text)
-    if not is_guess or not is_talk:
+    has_id = bool(words) and LETTERED.fullmatch(words[0].text) is not None
+    talk = words[has_id:]
+    if not is_guess or not talk or bare(talk, mentions=False) != talk:
         return None
+    typed = ready.request.line[line.index(noun) + len(noun) :].strip()
+    is_left_over = any(not each.field and each.edits for each in refusal.faults)
+    if has_id:
+        is_own = is_record(spec.positional[0], noun) and is_left_over
+        return NotUnderstood(refusal, joined(talk), noun, words[0].text) if is_own else None
     people = [
         each.name for each in spec.params_that(takes_people) if ready.given.get(each.name, "")[:1].islower()
     ]
-    unplaced = ("", spec.positional[0].name)
-    if not any(
+    unplaced = ("", *(each.name for each in spec.positional if not takes_time(each) and not takes_text(each)))
+    is_misplaced = any(
         each.field in people or (each.field in unplaced and not each.answers) for each in refusal.faults
-    ):
-        return None
-    return NotUnderstood(refusal, ready.request.line[line.index(noun) + len(noun) :].strip(), noun)
+    )
+    leads_nowhere = ready.guessed and ready.missing and not (refusal.faults or refusal.buttons)
+    return NotUnderstood(refusal, typed, noun) if is_misplaced or is_left_over or leads_nowhere else None
 
 
 def with_thing(unknown: NotUnderstood, shown: Answer) -> Reply | None:
@@ -63,8 +67,5 @@ def with_thing(unknown: NotUnderstood, shown: Answer) -> Reply | None:
     cannot be `shown`."""
     if not isinstance(shown, Reply) or shown.why not in (None, Why.INCOMPLETE):
         return None
-    text = Text(
-        "I do not understand “{typed}”. Nothing was changed. Please use a button below.",
-        typed=unknown.typed[:_SHOWN],
-    )
+    text = use_a_button(unknown.typed)
     return Reply((Paragraph(text), *shown.blocks), Why.UNKNOWN_COMMAND, reader=shown.reader)

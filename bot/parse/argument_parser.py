@@ -40,6 +40,7 @@ from bot.parse.word_kinds import (
     BETWEEN,
     CONTENT,
     MARKS,
+    bare,
     is_mention,
     is_text,
     is_value,
@@ -49,6 +50,7 @@ from bot.parse.word_kinds import (
     quoted_items,
     sentence,
     takes_date,
+    takes_items,
     takes_people,
     takes_rhythm,
     takes_some_words,
@@ -85,6 +87,8 @@ def place_words(spec: Spec, words: Sequence[Word], numbered: Collection[str] = (
     """Finds the parameter that each word belongs to. `numbered`: the kinds of things that have only a short id."""
     if not all(word.text.isascii() for word in words):
         words = with_dates_apart(words)
+    if "lasts" in spec.by_name and bare(words[-1:]) and re.fullmatch(r"\d\S*\?", words[-1].text):
+        words = [*words[:-1], Word(words[-1].text[:-1])]  # `meet thursday 10am?`
     words = _with_long_texts(words)
     placed = _place_plain(spec, words, numbered) or _search(spec, words, numbered)
     # `"Who leads?" Ada, Bob closes:friday by noon`: a value with words from both sides may not be meant.
@@ -179,8 +183,8 @@ def _with_names(words: Sequence[Word], spec: Spec) -> list[Word]:
     renamed: list[Word] = []
     for word in words:
         before = renamed[-1] if renamed and not renamed[-1].quoted else None
-        if word.name and before and (name := _long_name(before, word, spec)):
-            renamed[-1] = word._replace(name=name)
+        if (word.name or word.text in (":", "=")) and before and (name := _long_name(before, word, spec)):
+            renamed[-1] = word._replace(name=name, value=word.value if word.name else "")
             continue
         if word.name:
             word = _renamed(word, spec)
@@ -191,12 +195,12 @@ def _with_names(words: Sequence[Word], spec: Spec) -> list[Word]:
 
 
 def _long_name(before: Word, word: Word, spec: Spec) -> str:
-    """The parameter whose name has two words: `time zone:`, `parties prenantes:`. Empty where it has one."""
-    whole = f"{before.text}_{word.name}".casefold()
-    if names := spec.also_called(whole):
+    """The parameter whose name has two words: `time zone:`, `parts :`. Empty where it has one."""
+    whole = f"{before.text}_{word.name}".casefold().removesuffix("_")
+    if word.name and (names := spec.also_called(whole)):
         return names[0]
     param = None if word.name in spec.by_name else spec.called(whole)
-    return param.name if param else ""
+    return param.name if param and param.name != GROUP else ""
 
 
 def _renamed(word: Word, spec: Spec) -> Word:
@@ -290,6 +294,7 @@ class _Line:
             self._given[param.name] = ""  # It is no place for other words.
             if isinstance(param.kind, Flag) and not has_value and not (own and is_value(param, own[0].text)):
                 self._given[param.name], own = "yes", ()  # `--secret`
+            self._placer.unsure |= not own and param.name == "parts"  # They were to be pasted.
             if own:
                 is_clear = own[0].quoted and not isinstance(param.kind, Many)
                 lacks_text = not is_clear and self._lacks_text(words, [*loose, *behind[len(own) :]])
@@ -302,7 +307,7 @@ class _Line:
     def _own(self, param: Param, words: Sequence[Word]) -> Sequence[Word]:
         """The words behind a name that may be its value: a text in quotes, or all up to the next name or text."""
         if words and words[0].quoted:
-            return words[: quoted_items(words)[1] if isinstance(param.kind, Many) else 1]
+            return words[: quoted_items(words)[1] if takes_items(param) else 1]
         prose = [word for word in words if takes_text(param) and word.name not in self._spec.by_name]
         return [*takewhile(lambda word: not word.quoted and (not word.name or word in prose), words)]
 
@@ -321,7 +326,7 @@ class _Line:
         text that is needed."""
         kind, given = param.kind, self._given
         if words[0].quoted:
-            items, taken = quoted_items(words) if isinstance(kind, Many) else ([words[0].text], 1)
+            items, taken = quoted_items(words) if takes_items(param) else ([words[0].text], 1)
             if lacks_text and taken > 1 and words[taken - 2].quoted:  # `options:"A, B" "Which?"`
                 items, taken = items[:-1], taken - 1
             given[param.name] = join_list(items) if len(items) > 1 else items[0]
@@ -340,7 +345,9 @@ class _Line:
             self._placer.unsure |= lacks_text and takes_text(param) and len(words) > 1
             given[param.name] = joined(words[:taken])
             return taken
-        if lacks_text:
+        is_last_item = takes_items(param) and len(words) > 1 and words[-2].text.endswith(",")
+        self._placer.unsure |= is_last_item and is_time(words[-1].text)  # `parts: Monday, Tuesday`
+        if lacks_text or is_last_item:
             given[param.name] = sentence(words)
         else:
             self._take_sentence(param, words, first=False)
@@ -404,9 +411,7 @@ class _Line:
         waiting = [param for param in waiting if not _is_numbered(param, self._numbered)]
         text = next((param for param in waiting if takes_text(param)), None)
         before = waiting[: waiting.index(text)] if text else waiting
-        rhythms = (
-            param for param in waiting[len(before) + 1 :] if takes_rhythm(param) and not takes_date(param)
-        )
+        rhythms = (each for each in waiting[len(before) + 1 :] if takes_rhythm(each) and not takes_date(each))
         before = [*before, *(param for param in rhythms if self._placer.find(param, loose))]
         typed = sentence(loose)
         for number, param in enumerate(before):
@@ -415,9 +420,8 @@ class _Line:
         if text is not None and loose:
             loose = self._take_text(text, loose)
             if self._spec.params_that(takes_rhythm) and text.name not in CONTENT:  # `host weekly from may`
-                self._placer.unsure |= (
-                    name := self._given.get(text.name, "")
-                ) not in typed or name in FILLERS
+                name = self._given.get(text.name, "")
+                self._placer.unsure |= name not in typed or name in FILLERS
         left = self._placer.place(loose)
         if left and (needed := self._needed(with_ids=text is None)) is not None and needed is not text:
             self._given[needed.name], left = joined(left), []  # It does not fit, and is told so.
@@ -425,14 +429,8 @@ class _Line:
 
     def _needed(self, *, with_ids: bool = False) -> Param | None:
         """The first parameter that is required and has no value yet."""
-        lacks = (
-            param
-            for param in self._spec.positional
-            if param.required
-            and param.name not in self._given
-            and (with_ids or not _is_numbered(param, self._numbered))
-        )
-        return next(lacks, None)
+        lacks = (param for param in self._spec.positional if param.required and param.name not in self._given)
+        return next((param for param in lacks if with_ids or not _is_numbered(param, self._numbered)), None)
 
     def _take_one(
         self, param: Param, following: Sequence[Param], loose: Sequence[Word], text: Param | None
@@ -557,7 +555,7 @@ class _Line:
                 left = left[:-1]
             elif len(left) > 1 and self._placer.add_time(left[:1]):
                 left = left[1:]
-            self._given["about"] = joined(left)
+            self._given["about"] = joined(left) if left[-1].quoted else joined(left).rstrip(",;:-– ")
             self._placer.unsure |= not left[0].quoted or len(left) > 1
             return []
         # What ends something for others acts only on a line that was understood.

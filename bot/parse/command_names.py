@@ -11,6 +11,7 @@ from bot.offers import short_names
 from bot.parse.spec import Param, Spec
 from bot.parse.synonyms import VERBS, all_words, verbs_meant
 from bot.parse.tokenizer import PART
+from bot.text.vocabulary import spelt_out
 
 _SHORT_ID = re.compile(rf"([a-z])-?[0-9]{{1,9}}(?:{PART})?")
 _SLIP: Final = 0.75
@@ -78,6 +79,8 @@ class CommandNames:
 
     def _near(self, noun: str, name: str) -> list[str]:
         """The path that a misspelt word behind a noun means, if any: `shwo`, but not `shall`."""
+        if " " in spelt_out(name):
+            return []  # `dont`, `whos`
         verbs = self._verbs_of(noun)
         near = _slip_of(name, verbs)
         if not near and len(name) >= _SHORTEST and name.isalpha():

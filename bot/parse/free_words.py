@@ -153,7 +153,8 @@ class WordPlacer:
         """Adds an hour to the day that is given already, or a day to the hour: `tomorrow "call" at 9:00`. Or more times
         to choose from: `"monday 9:00" "friday 10:00"`. Returns whether it could."""
         phrase = joined(words)
-        is_hour_only = not phrase.isdecimal() and lacks_day((read_period(phrase) or Period(phrase)).start)
+        is_word = phrase.isdecimal() or phrase == "about"
+        is_hour_only = not is_word and lacks_day((read_period(phrase) or Period(phrase)).start)
         for param in (param for param in filter(takes_time, self._spec.params) if param.name in self.given):
             given = self.given[param.name]
             whole = f"{given} {phrase}" if is_hour_only else ""

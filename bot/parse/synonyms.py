@@ -35,7 +35,7 @@ _VERBS: Final = (
     ("poll.show decision.show", "reopen"),
     ("reminder.add", "set"),
     ("reminder.snooze", "edit change"),
-    ("meeting.move", "postpone delay reschedule push shift moved postponed rescheduled"),
+    ("meeting.move", "postpone delay reschedule push shift moved postponed rescheduled pushed delayed"),
     ("objection.accept", "resolve resolved close done solved satisfied accepted"),
     ("objection.keep", "reopen maintain insist"),
     ("objection.rule", "dismiss reject deny override"),
@@ -80,12 +80,13 @@ _FIRST: Final = (
     ("meeting move shorter", "meeting shorten"),
     ("meeting edit", "meeting make it, meeting shorten to, meeting extend to"),
     ("meeting edit until", "meeting extend until, meeting extend till"),
-    ("meeting topic", "topic, add topic, agenda add, meeting add topic"),
+    ("meeting topic", "topic, add topic, agenda add, meeting add topic, meeting agenda add"),
     ("meeting topic remove", ("remove topic, agenda remove, meeting remove topic, meeting delete topic,"
      " meeting cancel topic, meeting drop topic")),
     ("meeting take end", ("end meeting, close meeting, finish meeting, meeting end, meeting over, meeting close,"
      " meeting adjourn, meeting adjourned, meeting wrap up")),
-    ("meeting speak cancel", "lower hand, meeting lower hand, meeting hand down, q-, meeting q-"),
+    ("meeting speak cancel", ("lower hand, meeting lower hand, meeting lower my hand, meeting hand down, q-,"
+     " meeting q-")),
     ("meeting come here", "i am here, i was there, present+, meeting here"),
     ("call", "call for, call consensus, propose, proposal, consensus"),
     ("action add", "task, todo, issue, card"),
@@ -131,7 +132,7 @@ _FIRST: Final = (
     ("digest schedule never", "digest stop, digest off, digest pause, digest never"),
     ("record show", "log, history"),
 )  # fmt: skip
-"""The first words of a line, three at most."""
+"""The first words of a line, four at most."""
 
 
 def _by_word(rows: Iterable[tuple[Iterable[str], str]]) -> Mapping[str, tuple[str, ...]]:

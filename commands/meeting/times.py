@@ -8,10 +8,10 @@ from typing import Final
 
 from bot.boundary import Reply, View
 from bot.feature import Call, MessageContext
+from bot.links import bad_link, is_link
 from bot.moments.checks import is_date
 from bot.moments.rules import Freq
 from bot.moments.zones import local, rules_of
-from bot.parse.links import bad_link, is_link
 from bot.parse.schedule import Schedule
 from bot.refusals import malformed
 from bot.text import At, Code, Text

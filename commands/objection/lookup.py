@@ -121,11 +121,16 @@ def _can_write(call: Call[Session], poll: Poll) -> bool:
 def show(call: Call[Session], command: Show) -> Reply:
     supporters = objections.supporters(call.tx, command.objection.poll_id)
     title = (views.title(command.objection),) if call.is_page else ()
-    return Reply((*title, *_shown(call, command.objection, supporters)))
+    return Reply((*title, *_shown(call, command.objection, supporters, is_alone=True)))
 
 
 def _shown(
-    call: Call[Session], objection: Objection, supporters: Sequence[Supporter], *, of_whole: bool = False
+    call: Call[Session],
+    objection: Objection,
+    supporters: Sequence[Supporter],
+    *,
+    of_whole: bool = False,
+    is_alone: bool = False,
 ) -> Iterable[Block]:
     if objection.state == State.HIDDEN:
         return (comment_views.is_hidden(objection),)
@@ -133,6 +138,9 @@ def _shown(
         return comment_views.shown(objection, offered.what_can_be_done(call, objection))
     names = [each.name for each in supporters if each.objection_id == objection.id and not each.gone]
     buttons = list(offered.what_can_be_done(call, objection))
+    is_own = call.seat_or_none is not None and call.seat.number == objection.raised_by
+    if is_alone and is_own and buttons and objection.poll_state == "open":
+        buttons.append(views.edit_own(objection))
     return views.shown(objection, names, buttons, of_whole=of_whole)
 
 

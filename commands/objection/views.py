@@ -42,6 +42,10 @@ def mediator(objection: Objection) -> Button:
     return button(objection, Text("Ask a mediator"), "action mediate")
 
 
+def edit_own(objection: Objection) -> Button:
+    return _of_its_poll(objection, Text("Edit"), "objection raise", kind=objection.kind)
+
+
 def says(objection: Objection) -> tuple[Button, ...]:
     """What the person who raised it says to an answer."""
     yes = button(objection, Text("Yes, resolved"), "objection accept")

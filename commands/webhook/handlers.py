@@ -15,7 +15,7 @@ from bot.budgets import today
 from bot.commands import Need
 from bot.endings import ended
 from bot.feature import Call, MessageContext, Suits
-from bot.parse.links import is_link
+from bot.links import is_link
 from bot.record.chain import stamp
 from bot.refusals import Refusal, Why, not_found
 from bot.text import Code, Plural, Text, Words, verbatim

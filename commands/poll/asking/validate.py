@@ -14,7 +14,7 @@ from bot.blocks import button
 from bot.charters import Terms
 from bot.feature import Call
 from bot.frozen import frozen
-from bot.parse.links import bad_link, is_link
+from bot.links import bad_link, is_link
 from bot.refusals import Fault, Refusal, Why, in_the_past, malformed
 from bot.text import At, Code, Plural, Text, Words, listing
 from bot.text.catalog import translate
