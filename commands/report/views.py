@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from datetime import datetime
 from fractions import Fraction
-from functools import reduce
 from typing import Final, NamedTuple
 
 from bot.addresses import ChannelRef, MessageRef
@@ -14,8 +13,17 @@ from bot.frozen import frozen
 from bot.people import Group
 from bot.reports import Item, Share
 from bot.text import Bold, Day, Link, Plural, Text, Usual, Words, verbatim
-from bot.text.phrases import answers_given, comments_received, labelled, lines, said, who
-from bot.text.seat_words import stakeholder_words
+from bot.text.phrases import (
+    answers_given,
+    comments_received,
+    labelled,
+    lines,
+    said,
+    who,
+    with_commas,
+    with_late,
+)
+from bot.text.seat_words import stakeholder_words, term_day
 from commands.report.commands import Every
 from commands.report.periods import Period
 from storage.actions import Action
@@ -62,9 +70,8 @@ def read(group: Group, period: Period, label: Words | None = None) -> Button:
     return button(label or period.words(group.zone), "report show", group.id, period=str(period))
 
 
-def _with_commas(items: Iterable[Words]) -> Words:
-    joined = reduce(lambda before, item: Text("{before}, {item}", before=before, item=item), items)
-    return Text("{text}.", text=joined)
+def _listed(items: Iterable[Words]) -> Words:
+    return Text("{text}.", text=with_commas(items))
 
 
 def _percent(part: int, whole: int) -> Words:
@@ -83,7 +90,7 @@ def voted(turnout: Sequence[Turnout]) -> Words | None:
             return Text("others {percent}", percent=percent) if turnout[1:] else percent
         return Text("{word} {text}", word=Usual(each.stakeholder), text=percent)
 
-    return labelled(Text("Voted:"), _with_commas(map(one, turnout))) if turnout else None
+    return labelled(Text("Voted:"), _listed(map(one, turnout))) if turnout else None
 
 
 def objections(raised: Sequence[tuple[str, bool]]) -> Words | None:
@@ -95,11 +102,11 @@ def objections(raised: Sequence[tuple[str, bool]]) -> Words | None:
     text = Text("{n}, all answered.", n=n) if n > 1 else Text("1, answered.")
     if answered < n:
         numbers = [Text("{n}", n=n), *((Text("{n} answered", n=answered),) if answered else ())]
-        numbers += (Text("{n} withdrawn", n=withdrawn),) if withdrawn else ()
+        numbers += (Plural("{n} withdrawn", "{n} withdrawn", n=withdrawn),) if withdrawn else ()
         numbers += (
             (Text("{n} without an answer", n=n - answered - withdrawn),) if n > answered + withdrawn else ()
         )
-        return labelled(Text("Objections:"), _with_commas(numbers))
+        return labelled(Text("Objections:"), _listed(numbers))
     return labelled(Text("Objections:"), text)
 
 
@@ -123,23 +130,30 @@ def meetings(n: int) -> Words | None:
     return labelled(Text("Meetings:"), Text("{text}.", text=n)) if n else None
 
 
-def members(n: int) -> Words:
-    return labelled(Text("Members:"), Text("{text}.", text=n))
+def members(n: int, terms: Sequence[datetime]) -> Words:
+    """`terms`: the end of each that ends next."""
+    text = Text("{text}.", text=n)
+    if terms:
+        end = Plural("{n} term ends {day}.", "{n} terms end {day}.", n=len(terms), day=term_day(terms[0]))
+        text = Text("{word} {text}", word=text, text=end)
+    return labelled(Text("Members:"), text)
 
 
 def powers(used: Sequence[Words]) -> Words | None:
-    return labelled(Text("Facilitators:"), _with_commas(used)) if used else None
+    return labelled(Text("Facilitators:"), _listed(used)) if used else None
 
 
 def _of_label(actions: Sequence[Action], until: datetime) -> Words:
     still = [each for each in actions if each.ended_at is None or each.ended_at > until]
     late = sum(each.due_at is not None and each.due_at <= until for each in still)
     numbers = (
-        (Text("{n} done", n=len(actions) - len(still)), len(actions) - len(still)),
+        (Plural("{n} done", "{n} done", n=len(actions) - len(still)), len(actions) - len(still)),
         (Text("{n} under way", n=len(still)), len(still)),
-        (Text("{n} late", n=late), late),
     )
-    return labelled(Text("{label}:", label=actions[0].line), _with_commas(text for text, n in numbers if n))
+    return labelled(
+        Text("{label}:", label=actions[0].line),
+        with_late(with_commas(text for text, n in numbers if n), late),
+    )
 
 
 def labels(
