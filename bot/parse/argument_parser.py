@@ -345,8 +345,8 @@ class _Line:
             self._placer.unsure |= lacks_text and takes_text(param) and len(words) > 1
             given[param.name] = joined(words[:taken])
             return taken
-        is_last_item = takes_items(param) and len(words) > 1 and words[-2].text.endswith(",")
-        self._placer.unsure |= is_last_item and is_time(words[-1].text)  # `parts: Monday, Tuesday`
+        is_last_item = takes_items(param) and any(map(is_time, read_list(joined(words)).items[1:][-1:]))
+        self._placer.unsure |= is_last_item  # `parts: Week 1, Week 2`
         if lacks_text or is_last_item:
             given[param.name] = sentence(words)
         else:

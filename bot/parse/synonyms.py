@@ -94,6 +94,8 @@ _FIRST: Final = (
     ("action", "remind @"),  # Nobody is reminded for somebody else.
     ("undo", "poll undo, action undo"),
     ("object", "block, veto, opposition"),
+    ("objection sign", "objection agree with"),
+    ("meeting edit link", "meeting new link"),
     ("object none", "objection no objection, no objection"),
     ("object kind:comment", "comment, comment on, concern"),
     ("outcome", "declare outcome, declare result"),
