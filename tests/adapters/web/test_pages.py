@@ -72,6 +72,8 @@ def test_what_the_public_may_read() -> None:
         "rota next": ("turns",),
         "action show": ("A-",),
         "action list": ("actions",),
+        "request show": ("Q-",),
+        "request list": ("requests",),
         "record verify": ("record",),
         "meeting show": ("M-",),
         "meeting list": ("meetings",),
