@@ -196,7 +196,8 @@ async def test_bad_input_says_what_to_do_and_keeps_what_was_typed(site: Site) ->
 async def test_a_group_in_a_chat_has_a_head_without_an_address(site: Site) -> None:
     """Kaja reads e-mail, and is in two groups."""
     ana, kaja = site.world.person("ana"), site.visitor()
-    for name in ("Tea", "Milk"):
+
+    async def invited_to(name: str) -> Page:
         assert (await ana.says(f"/group create {name}", f"#{name}")).ok
         assert (await ana.says("/member import Kaja <kaja@example.org>, facilitator", f"#{name}")).ok
         assert (await ana.presses("Send invitations")).ok
@@ -204,6 +205,10 @@ async def test_a_group_in_a_chat_has_a_head_without_an_address(site: Site) -> No
         invitation = await kaja.reads(link_in(site.letters.take()[-1]))
         new = await kaja.presses("New", invitation)
         assert f"New in {name}" in new.said
+        return new
+
+    await invited_to("Tea")
+    new = await invited_to("Milk")
     posted = await sends(
         kaja, "Ask 2 people", await kaja.presses("Question", new), question="Oat?", text="It is cheap."
     )
