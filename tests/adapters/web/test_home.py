@@ -54,6 +54,7 @@ async def test_what_comes_first_on_each_page(site: Site) -> None:
         assert tag in decision.text
     minutes = await stranger.reads(f"{AT}/M-1")
     assert headings(minutes)[0] == "Minutes of 4 December 2026"
+    assert "The harbours want a test." in minutes.said
     assert "Who was there" in headings(minutes)
     assert (
         "Coastal Data WG (2026). Minutes of 4 December 2026. Meeting M-1 of 4 December 2026." in minutes.said
@@ -72,7 +73,9 @@ async def test_what_comes_first_on_each_page(site: Site) -> None:
     assert "load the page again" in (await hana.presses("Remind voters", question)).said
     question = await hana.reads(f"{AT}/P-6")
     site.letters.take()
-    assert "5 people are reminded by e-mail" in (await hana.presses("Remind voters", question)).said
+    assert (
+        "5 people are reminded in their next e-mail" in (await hana.presses("Remind voters", question)).said
+    )
     await site.world.passes(days=1)
     assert sum("Meet in Lamu?" in text_of(letter) for letter in site.letters.take()) == 5
     form = await hana.presses("Cancel poll", await hana.reads(f"{AT}/P-6"))
@@ -188,3 +191,29 @@ async def test_bad_input_says_what_to_do_and_keeps_what_was_typed(site: Site) ->
     assert 'value="hana at example"' in wrong.text
     hostile = await hana.reads(f'{AT}/ask/poll.open?"><script>=1')
     assert "<script>" not in hostile.text
+
+
+async def test_a_group_in_a_chat_has_a_head_without_an_address(site: Site) -> None:
+    """Kaja reads e-mail, and is in two groups."""
+    ana, kaja = site.world.person("ana"), site.visitor()
+
+    async def invited_to(name: str) -> Page:
+        assert (await ana.says(f"/group create {name}", f"#{name}")).ok
+        assert (await ana.says("/member import Kaja <kaja@example.org>, facilitator", f"#{name}")).ok
+        assert (await ana.presses("Send invitations")).ok
+        await site.world.passes(minutes=1)
+        invitation = await kaja.reads(link_in(site.letters.take()[-1]))
+        new = await kaja.presses("New", invitation)
+        assert f"New in {name}" in new.said
+        return new
+
+    await invited_to("Tea")
+    new = await invited_to("Milk")
+    posted = await sends(
+        kaja, "Ask 2 people", await kaja.presses("Question", new), question="Oat?", text="It is cheap."
+    )
+    assert "Milk Decisions Meetings Actions New Kaja" in posted.said
+    assert "Oat?" in (await ana.says("/poll list", "#Milk")).text
+    call = await kaja.presses("Call for consensus", new)
+    assert "Posted: Soy" in (await sends(kaja, "Ask 2 people", call, question="Soy")).said
+    assert "It is cheap." in (await kaja.presses("Read and vote", await kaja.reads("/inbox"))).said
