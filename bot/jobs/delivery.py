@@ -6,7 +6,6 @@ The answer to who posted it, and the inbox of coordinators, both take their word
 from __future__ import annotations
 
 import asyncio
-import logging
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from datetime import datetime, timedelta
@@ -22,8 +21,6 @@ from bot.parse.spec import UNDO
 from bot.ports import Clock, Outage, OutboxMessage, Post, Store, T, Unavailable, Unposted, platform_name
 from bot.refusals import HELD, Hindrance, split_trouble
 from bot.text import At, Code, Plural, Text, Words, changed
-
-log = logging.getLogger(__name__)
 
 PATIENCE: Final = timedelta(seconds=1.5)
 """How long an answer waits to see whether its messages could be posted."""
@@ -60,9 +57,8 @@ async def with_posts(
 
     try:
         return replace(reply, posts=await store.read(lambda tx: tuple(readable(tx))))
-    except Exception:  # The command was done. An error would say that it was not.
-        log.exception("posts not read", extra={"action": "posts_not_read"})
-        return reply
+    except Unavailable:
+        return reply  # What it says was stored.
 
 
 async def with_delivery(

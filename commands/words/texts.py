@@ -9,6 +9,7 @@ from bot.blocks import Block, Buttons, Facts, Heading, Paragraph, button
 from bot.boundary import Door, Form, Reply
 from bot.endings import changed_since, undo_step
 from bot.feature import Call
+from bot.parse.spec import spec_of
 from bot.refusals import Refusal, WindowNeeded
 from bot.text import Bold, Text, verbatim
 from commands.words import statements
@@ -20,11 +21,6 @@ from storage.session import Session
 
 _PARAMETERS: Final = Set.form
 """In the order of `OwnTexts`."""
-_LABELS: Final = (
-    Text("Terms for contributions"),
-    Text("Question for each proposal"),
-    Text("Question for each member"),
-)
 _NOTHING: Final = ("-", "–", "—", "none")
 _MEETINGS: Final = 20
 """So many cards of coming meetings get the new terms."""
@@ -37,7 +33,10 @@ def show(call: Call[Session], command: Show) -> Reply:
 
 
 def _listed(texts: OwnTexts) -> Block:
-    rows = tuple((label, verbatim(text)) for label, text in zip(_LABELS, texts, strict=True) if text)
+    kinds = (spec_of(Set).by_name[name].kind for name in _PARAMETERS)
+    rows = tuple(
+        (kind.label or kind.about, verbatim(text)) for kind, text in zip(kinds, texts, strict=True) if text
+    )
     return Facts(rows) if rows else Paragraph(Text("This group has no terms, and no questions of its own."))
 
 
