@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from adapters.console.stage import MAIN
 from bot.boundary import Form
+from storage.db.base import ALWAYS
+from storage.polls import over
 from tests.stories.assembly import entries, four
 from tests.world import World
 
@@ -89,6 +91,7 @@ async def test_a_check_in_is_one_card_and_no_proposal(world: World) -> None:
     for line in ("/decision list", "/meeting show M-1", "/digest now"):
         assert "How is it going? Closed" not in (await ana.says(line)).text
     assert "How is it going?" not in (await ana.says("/meeting show M-1")).text
+    assert not await world.reads(lambda tx: over.undecided(tx, 1, ALWAYS, ALWAYS, 10)), "nor on the web"
 
 
 async def test_a_check_in_is_in_no_minutes_and_a_tie_is_none(world: World) -> None:
