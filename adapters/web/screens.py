@@ -133,7 +133,8 @@ class Screens(Generic[T]):
             main, title = renderer.page(answer.blocks, beside), first_line(answer.blocks)
             status = _STATUS.get(answer.why, 409)
         if invited is not None:
-            about = Html(renderer.cards(invited.blocks))
+            # Its ways out are drawn as links: the first button in sight should be an answer.
+            about = replace(renderer, opens=lambda button: True).cards(invited.blocks)
             guest = replace(guest, above=_OPENS.format(opens=OPENS, hidden=guest.hidden))
         sent = self.frame.private(
             Html(f"{about}{main}{below}"), answer.reader, title, status=status, above=guest.above, headers=headers,

@@ -55,7 +55,9 @@ class Elect(Command):
     seats: Annotated[
         int, Whole(about=Text("how many are elected"), label=Text("How many?"), least=1, most=MOST_PLACES)
     ] = 1
-    until: Annotated[datetime, Moment(about=Text("last day of their term"), label=Text("Until"), day=True)]
+    until: Annotated[
+        datetime, Moment(about=Text("last day of their term"), label=Text("Last day of their term"), day=True)
+    ]
     closes: Annotated[
         datetime | None,
         Moment(

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from functools import reduce
 
-from bot.blocks import Block, Button, Buttons, Paragraph, State, button
+from bot.blocks import Block, Button, Buttons, Entry, Paragraph, State, button
 from bot.boundary import Reply
 from bot.commands import Need
 from bot.offers import undo
@@ -144,7 +144,10 @@ def withdrew(poll: PollBase, back: Sequence[Button]) -> Reply:
 def can_stand(poll: PollBase, elsewhere: str) -> Need:
     closes = When(poll.closes_at)
     text = Text("{question} Stand by {closes}.", question=Bold(sentence(poll.question)), closes=closes)
-    return Need(of_group(elsewhere, text), (stand_button(poll), details_button(poll)), due=poll.closes_at)
+    until = of_group(elsewhere, Text("Stand by {closes}.", closes=At(poll.closes_at)))
+    listed = Entry(poll.short, verbatim(poll.question), until, poll.closes_at, buttons=(stand_button(poll),))
+    buttons = stand_button(poll), details_button(poll)
+    return Need(of_group(elsewhere, text), buttons, due=poll.closes_at, entry=listed)
 
 
 # Later

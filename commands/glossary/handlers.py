@@ -11,6 +11,7 @@ from typing import Any, Final
 from bot.blocks import Block, Button, Buttons, Facts, Heading, Paragraph, State, button
 from bot.boundary import Form, Reply, Suggestion
 from bot.budgets import Budget, must_have_left
+from bot.daily import MAILED
 from bot.endings import changed_since, ended, undo_step
 from bot.feature import Call, Suits, passes
 from bot.offers import next_page
@@ -79,6 +80,8 @@ def _save(
     _note(call, "glossary.changed" if before else "glossary.added", word, meaning)
     saved = State(Text("Saved:"), Text("{word}: {meaning}", word=word, meaning=meaning))
     how = Paragraph(Text("Everybody finds it in the glossary, and with {help}.", help=Code(f"/help {word}")))
+    if call.account.platform == MAILED:
+        how = Paragraph(Text("Everybody finds it in the glossary."))
     undo = undo_step(call, command, word=word, meaning=meaning, before=before and _as_kept(before))
     return Reply((saved, how, Buttons(undo)))
 

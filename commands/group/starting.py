@@ -116,7 +116,13 @@ def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
     zone = (
         ()
         if own_zone(call.person, call.request.known)
-        else (replace(fields["zone"], required=True, hint=None),)
+        else (
+            replace(
+                fields["zone"],
+                required=True,
+                hint=Text("Deadlines follow its clock.") if is_on_web(call) else None,
+            ),
+        )
     )
     typed = call.request.given.get("turnout", "")
     asked = (

@@ -27,12 +27,16 @@ async def test_people_move_in_stand_vote_and_read_the_result(site: Site) -> None
         visitor = site.visitor()
         page = await visitor.reads(link_in(called[address]))
         form = await visitor.presses("Stand", page)
+        home = await visitor.reads("/harmattan")
+        assert home.said.count("Who leads in 2028?") == 1, "what waits is not listed again"
+        assert '<a href="/harmattan/P-2">Who leads in 2028?</a>' in home.text
         assert (
             "You stand" in (await visitor.presses("Stand", form, **{"f-statement": "For members only."})).said
         )
     public = (await site.visitor().reads("/harmattan/P-2")).said
     assert "2 people stand: Kaja Petersen and Hla" in public
     assert "For members only." not in public
+    assert "Election P-2 of" in public
     assert "Stand by Sun 13 Dec" in (await site.visitor().reads("/harmattan/polls")).said
 
     await site.world.passes(days=3)

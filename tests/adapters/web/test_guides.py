@@ -50,9 +50,8 @@ async def test_each_way_in_the_guide_of_tasks_is_there(site: Site) -> None:
     assert len(ways) >= 8
     for way in ways:
         await site.world.passes(hours=49 if "Call for comments" in way else 0)  # The page is public by then.
-        reader = six.browsers["Ben"] if "own name" in way else ana
+        reader = six.browsers["Ben"] if "Leave group" in way else ana
         page = await reader.reads("/coastal-data-wg")
-        for label in re.findall(r"\*\*(.+?)\*\*", way):
-            ben = re.findall('name="pick" value="([^"]+)"><span>Ben', page.text)
-            page = await reader.presses(label, page, **({"pick": ben[0]} if label == "Send" else {}))
+        for label in re.findall(r"\*\*(.+?)\*\*", way.replace("the name of the person", "**Ben**")):
+            page = await reader.presses(label, page)
             assert page.status == 200, (way, page.said)

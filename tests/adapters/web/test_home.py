@@ -4,6 +4,10 @@ from __future__ import annotations
 
 import re
 
+from adapters.web.mail_links import as_text
+from bot.blocks import Paragraph
+from bot.boundary import Reader
+from bot.text import Link, Text
 from tests.adapters.web.coastal import AT, PURPOSE, REPORT, at_work, sends, started
 from tests.adapters.web.site import Page, Site, link_in, text_of
 
@@ -217,3 +221,24 @@ async def test_a_group_in_a_chat_has_a_head_without_an_address(site: Site) -> No
     call = await kaja.presses("Call for consensus", new)
     assert "Posted: Soy" in (await sends(kaja, "Ask 2 people", call, question="Soy")).said
     assert "It is cheap." in (await kaja.presses("Read and vote", await kaja.reads("/inbox"))).said
+
+
+async def test_each_member_of_a_large_group_is_one_press_away(site: Site) -> None:
+    hana = (await started(site)).hana
+    people = "\n".join(f"Person {n}, person{n}@example.org, technical community" for n in range(30))
+    form = await hana.presses("Invite people", await hana.presses("Members", await hana.reads(AT)))
+    await hana.presses("Send invitations", await hana.presses("Continue", form, **{"f-list": people}))
+    members = await hana.presses("Members", await hana.reads(AT))
+    assert headings(members)[:3] == ["36 members", "Members", "Government"]
+    assert "Person 9" in (await hana.presses("Person 9 (invited)", members)).said
+
+
+async def test_on_an_invitation_the_first_button_is_an_answer(site: Site) -> None:
+    page = await site.visitor().reads((await started(site)).invitations["luz"])
+    assert "I do not want to join" in page.said
+    assert re.findall(r'<button name="press"[^>]*>([^<]+)', page.text)[0] == "Agree"
+
+
+def test_a_link_in_the_text_of_an_e_mail_has_its_address() -> None:
+    report = Text("{link}", link=Link("Read 2026", "https://example.org/2026"))
+    assert as_text((Paragraph(report),), Reader(), {}) == "Read 2026 https://example.org/2026"
