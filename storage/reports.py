@@ -7,7 +7,7 @@ from typing import NamedTuple
 import sqlalchemy as sa
 
 from bot.people import Arrival
-from storage.actions import ACTION, ACTIONS, Action
+from storage.actions import ACTION, ACTIONS, STEPS, Action, Step
 from storage.db.prepared import Statement
 from storage.db.query import one, rows
 from storage.groups.tables import SEAT
@@ -39,11 +39,14 @@ def meetings(group_id: int, since: datetime, until: datetime, begins: datetime) 
 
 @rows(lambda state, answered: (str(state), bool(answered)))
 def objections(group_id: int, since: datetime, until: datetime, begins: datetime) -> Statement:
-    """Of each that was raised: its state, and whether it has an answer."""
+    """Of each that was raised: its state, and whether it has an answer. A poll that was cancelled owes none."""
     raised = OBJECTION.c.raised_at > since, OBJECTION.c.raised_at <= until, POLL.c.opens_at >= begins
     query = sa.select(OBJECTION.c.state, OBJECTION.c.answer_seq).join(POLL, POLL.c.id == OBJECTION.c.poll_id)
     return query.where(
-        OBJECTION.c.group_id == group_id, OBJECTION.c.kind == sa.literal(OBJECTION_KIND), *raised
+        OBJECTION.c.group_id == group_id,
+        OBJECTION.c.kind == sa.literal(OBJECTION_KIND),
+        POLL.c.state.in_([sa.literal("open"), sa.literal("closed")]),
+        *raised,
     )
 
 
@@ -68,16 +71,28 @@ def consultations(group_id: int, since: datetime, until: datetime, begins: datet
     )
 
 
+def _labelled(
+    group_id: int, since: datetime, until: datetime, begins: datetime
+) -> tuple[sa.ColumnElement[bool], ...]:
+    was_open = ACTION.c.opened_at <= until, sa.func.coalesce(ACTION.c.ended_at > since, sa.true())
+    return (
+        ACTION.c.group_id == group_id,
+        ACTION.c.line != sa.literal(""),
+        ACTION.c.opened_at >= begins,
+        *was_open,
+    )
+
+
 @rows(Action)
 def labelled_actions(group_id: int, since: datetime, until: datetime, begins: datetime) -> Statement:
-    """Those with a label that were open in that time, by label. Not those that were cancelled."""
-    was_open = ACTION.c.opened_at <= until, sa.func.coalesce(ACTION.c.ended_at > since, sa.true())
-    counts = (
-        ACTION.c.line != sa.literal(""),
-        ACTION.c.state != sa.literal("cancelled"),
-        ACTION.c.opened_at >= begins,
-    )
-    return ACTIONS.where(ACTION.c.group_id == group_id, *counts, *was_open).order_by(ACTION.c.number)
+    """Those with a label that may have been open in that time, as they are now."""
+    return ACTIONS.where(*_labelled(group_id, since, until, begins)).order_by(ACTION.c.number)
+
+
+@rows(Step)
+def labelled_steps(group_id: int, since: datetime, until: datetime, begins: datetime) -> Statement:
+    """Of the same actions."""
+    return STEPS.where(*_labelled(group_id, since, until, begins))
 
 
 @rows(lambda kind, subject: (str(kind), str(subject)))

@@ -15,6 +15,7 @@ from bot import gate
 from bot.addresses import AccountRef, ChannelRef, MessageRef
 from bot.blocks import Block
 from bot.boundary import Door, Reader, Request
+from bot.commands import A_YEAR
 from bot.engine import Engine
 from bot.frozen import frozen
 from bot.news import GROUP_MARK
@@ -60,6 +61,11 @@ async def title_links(
         urls = {}
         for to in titles:
             given = {GROUP: to.channel.channel[1:]}
+            if to.message.isdecimal():  # The report of a year. Members read more there than the public.
+                report = next(each for each in engine.specs.values() if A_YEAR in each.command.pages)
+                given[report.params[0].name] = to.message
+                urls[_path(to)] = links.link(Pass(account.user, report.path, given, is_limited=True))
+                continue
             call = engine.call(tx, Request("", account, ChannelRef.private(account), Door.PRESS), given)
             kind, _ = engine.registry.letters[to.message[0].casefold()]
             with suppress(Refusal):

@@ -55,6 +55,7 @@ from bot.parse.word_kinds import (
     takes_text,
     takes_time,
     with_dates_apart,
+    with_named_ids,
 )
 from bot.refusals import Fault
 from bot.text import Code, Text
@@ -85,7 +86,7 @@ def place_words(spec: Spec, words: Sequence[Word], numbered: Collection[str] = (
     """Finds the parameter that each word belongs to. `numbered`: the kinds of things that have only a short id."""
     if not all(word.text.isascii() for word in words):
         words = with_dates_apart(words)
-    words = _with_long_texts(words)
+    words = with_named_ids(spec, _with_long_texts(words))
     placed = _place_plain(spec, words, numbered) or _search(spec, words, numbered)
     # `"Who leads?" Ada, Bob closes:friday by noon`: a value with words from both sides may not be meant.
     joints = _joints(words)

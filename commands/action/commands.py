@@ -64,9 +64,12 @@ class Add(Command):
     ] = None
     due: Annotated[datetime | None, Moment(about=Text("by when"), label=Text("Due"), day=True)] = None
     line: Annotated[str, _line] = ""
-    poll: Annotated[Poll | None, Record("poll", about=Text("the closed poll that it follows up"))] = None
+    poll: Annotated[
+        Poll | None, Record("poll", about=Text("the closed poll that it follows up"), letter="P")
+    ] = None
     decision: Annotated[
-        Decided | None, Record("decision", about=Text("the decision that it carries out, such as D-1.7"))
+        Decided | None,
+        Record("decision", about=Text("the decision that it carries out, such as D-1.7"), letter="D"),
     ] = None
     part: Annotated[
         str, Line(about=Text("the number of a part of that poll"), label=Text("Which part?"), most=20)

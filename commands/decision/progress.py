@@ -40,6 +40,7 @@ from commands.decision.work import (
 from commands.poll.api import results
 from commands.poll.api.results import Outcome, part_lists
 from storage import news, outbox, record
+from storage.actions import Step
 from storage.groups import groups, people, seats
 from storage.polls import decisions, over, progress
 from storage.polls.decisions import Decision, DecisionState
@@ -58,20 +59,22 @@ def whole_of(tx: Session, decision: Decision) -> Decision | None:
 
 def history_of(tx: Session, whole: Decision) -> History:
     actions = {action.number: action for action in progress.actions(tx, whole.group_id, whole.poll_id)}
-    of_actions = progress.action_steps(tx, whole.group_id, whole.poll_id) if actions else []
-    steps: list[progress.Update | progress.ActionStep] = [
-        *progress.updates(tx, whole.group_id, whole.short),
-        *of_actions,
+    steps: list[progress.Update | Step] = [
+        *progress.updates(tx, whole.group_id, whole.number),
+        *(progress.action_steps(tx, whole.group_id, whole.poll_id) if actions else ()),
     ]
     parts = decisions.of_parts(tx, whole.poll_id)
     titles = dict(progress.part_titles(tx, whole.poll_id)) if parts else {}
-    # What is replaced as a whole keeps its history.
-    kept = {DecisionState.SUPERSEDED} if whole.state == DecisionState.SUPERSEDED else set()
     adopted = {
-        each.part for each in parts or (whole,) if each.adopted and (each.is_in_force or each.state in kept)
+        each.part for each in parts or (whole,) if each.adopted and each.state != DecisionState.SET_ASIDE
     }
     in_order = [number for number in titles or (WHOLE,) if number in adopted]
-    return History(titles, in_order, sorted(steps, key=lambda step: step.seq), actions)
+    replaced = {  # What is replaced as a whole keeps its history.
+        each.part: each.changed_at
+        for each in parts
+        if each.replaced_by and (whole.is_in_force or each.changed_seq != whole.changed_seq)
+    }
+    return History(titles, in_order, replaced, sorted(steps, key=lambda step: step.seq), actions)
 
 
 def brief(tx: Session, decision: Decision, at: datetime) -> Text | None:
@@ -313,7 +316,7 @@ def questions(call: Call[Session]) -> Iterable[Need]:
 # For reports
 
 
-def _in_period(context: ReportContext[Session]) -> Iterable[tuple[Decision, Outcome, Progress]]:
+def _in_period(context: ReportContext[Session]) -> Iterable[tuple[Decision, Outcome, History, Progress]]:
     """The decisions of that time, and earlier ones that were open or changed in it. Each as it was at its end."""
     tx, public = context.tx, context.is_outside
     for row in over.decided_between(tx, context.group.id, context.since, context.until, context.begins):
@@ -325,11 +328,11 @@ def _in_period(context: ReportContext[Session]) -> Iterable[tuple[Decision, Outc
         has_changed = any(context.since < step.at <= context.until for step in history.steps)
         is_worked_on = then.is_followed and (has_changed or then.is_open)
         if row.decision.decided_at > context.since or is_worked_on:
-            yield row.decision, results.outcome_of(tx, row, public=public), then
+            yield row.decision, results.outcome_of(tx, row, public=public), history, then
 
 
 def carried_out(context: ReportContext[Session]) -> Iterable[Item]:
-    for decision, outcome, then in _in_period(context):
+    for decision, outcome, _, then in _in_period(context):
         how_far = views.brief(then)
         text = Text("{word} {text}", word=outcome.brief, text=how_far) if how_far else outcome.brief
         yield Item(decision.decided_at, text, title=decision.question, about=decision.short)
@@ -338,14 +341,17 @@ def carried_out(context: ReportContext[Session]) -> Iterable[Item]:
 def summary(context: ReportContext[Session]) -> Iterable[Item]:
     """What was set aside on appeal is no decision any more."""
     every = [each for each in _in_period(context) if each[1].adopted is not None]
-    new = [each for each in every if each[0].decided_at > context.since]
-    declined = sum(decision.is_in_force and not outcome.adopted for decision, outcome, _ in new)
-    replaced = sum(not decision.is_in_force for decision, _, _ in new)
-    in_force = [then for _, outcome, then in new if outcome.adopted]
-    yield Item(context.since, views.decided(len(new), in_force, declined, replaced))
-    if earlier := [then for decision, _, then in every if decision.decided_at <= context.since]:
+    new = [(history, then) for decision, _, history, then in every if decision.decided_at > context.since]
+    in_force, declined = (
+        [then for _, then in new if then.parts],
+        sum(not history.adopted for history, _ in new),
+    )
+    yield Item(
+        context.since, views.decided(len(new), in_force, declined, len(new) - len(in_force) - declined)
+    )
+    if earlier := [then for decision, _, _, then in every if decision.decided_at <= context.since]:
         yield Item(context.since, labelled(Text("Earlier decisions:"), views.of_several(earlier)))
-    if parts := [then for _, outcome, then in every if len(then.parts) > 1 and then.is_followed]:
+    if parts := [then for _, _, history, then in every if history.titles and then.is_followed]:
         states = Counter(part.state for then in parts for part in then.parts.values())
         late = sum(len({number for number, _ in then.late}) for then in parts)
         yield Item(context.since, labelled(Text("Their parts:"), views.counted(states, late)))

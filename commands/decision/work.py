@@ -20,8 +20,8 @@ from bot.refusals import Misread
 from bot.text import Text
 from bot.text.vocabulary import means, one_of, pattern
 from commands.poll.api.results import part_lists
-from storage.actions import Action
-from storage.polls.progress import ActionStep, Update
+from storage.actions import Action, Step, as_it_was
+from storage.polls.progress import Update
 
 
 class Work(StrEnum):
@@ -171,21 +171,24 @@ class History:
     titles: Mapping[str, str]
     """Of all parts by number, also of those that were not adopted. Empty for a decision without parts."""
     adopted: Sequence[str]
-    steps: Sequence[Update | ActionStep]
+    replaced: Mapping[str, datetime]
+    """When another decision took the place of a single part. Until then the part counts."""
+    steps: Sequence[Update | Step]
     """The oldest first."""
     actions: Mapping[int, Action]
     """By number."""
 
     def progress(self, at: datetime) -> Progress:
         """An open action makes its part "under way", unless a facilitator has ended the part since."""
-        said = dict.fromkeys(self.adopted, PartProgress())
-        said_in = dict.fromkeys(self.adopted, 0)
-        begun: dict[int, ActionStep] = {}
-        ended: dict[int, ActionStep] = {}
+        gone = {number for number, when in self.replaced.items() if when <= at}
+        said = {number: PartProgress() for number in self.adopted if number not in gone}
+        said_in = dict.fromkeys(said, 0)
+        begun: dict[int, Step] = {}
+        ended: dict[int, Step] = {}
         last: Update | None = None
         for step in (each for each in self.steps if each.at <= at):
             if isinstance(step, Update):
-                last, states = step, _states(step)
+                last, states = step, self._states(step)
                 for number in said.keys() & states.keys():
                     said[number] = PartProgress(states[number], step.at, step.note)
                     said_in[number] = step.seq
@@ -196,13 +199,14 @@ class History:
                 }
             elif step.kind == "action.done":
                 ended.setdefault(step.number, step)
-            else:
+            elif not step.is_move:
                 ended.pop(step.number, None)
                 begun.pop(step.number, None)
                 if step.kind != "action.dropped":
                     begun[step.number] = step
+        moves = [step for step in self.steps if isinstance(step, Step) and step.is_move]
         still_open = sorted(
-            (self.actions[number] for number in begun.keys() - ended.keys()),
+            (as_it_was(self.actions[number], moves, at) for number in begun.keys() - ended.keys()),
             key=lambda action: (action.due_at is None, action.due_at or at, action.number),
         )
         parts = {}
@@ -229,14 +233,15 @@ class History:
     def _part_of(self, action: int) -> str:
         return self.actions[action].poll.partition(".")[2] if self.titles else WHOLE
 
-
-def _states(update: Update) -> dict[str, Work]:
-    """What an entry says, by part."""
-    facts = json.loads(update.body).get("facts", {})
-    named = {facts["state"]: [WHOLE]} if "state" in facts else facts.get("parts", {})
-    return {
-        number: Work(state)
-        for word, parts in named.items()
-        if (state := _STATES.meant(word))
-        for number in parts
-    }
+    def _states(self, update: Update) -> dict[str, Work]:
+        """What an entry says, by part. One state alone is for all that the entry is about."""
+        facts, part = json.loads(update.body).get("facts", {}), update.subject.partition(".")[2]
+        named = (
+            {facts["state"]: [part] if part else self.adopted} if "state" in facts else facts.get("parts", {})
+        )
+        return {
+            number: Work(state)
+            for word, parts in named.items()
+            if (state := _STATES.meant(word))
+            for number in parts
+        }

@@ -18,7 +18,7 @@ from commands.report import views
 from commands.report.periods import Period
 from commands.report.views import Heard, Turnout
 from storage import record, reports
-from storage.actions import Action
+from storage.actions import Action, Step, as_it_was
 from storage.groups import seats
 from storage.polls import comments, over
 from storage.session import Session
@@ -118,10 +118,15 @@ def consultations(context: Context) -> list[Heard]:
 
 
 def by_label(context: Context) -> list[list[Action]]:
-    """The actions of each label. Capitals and accents do not matter."""
+    """The actions of each label as they were at the end, without cancelled ones. Capitals and accents do not matter."""
+    steps: dict[int, list[Step]] = {}
+    for step in reports.labelled_steps(*_span(context)):
+        steps.setdefault(step.number, []).append(step)
     found: dict[str, list[Action]] = {}
-    for action in reports.labelled_actions(*_span(context)):
-        found.setdefault(action.line_folded, []).append(action)
+    for now in reports.labelled_actions(*_span(context)):
+        action = as_it_was(now, steps.get(now.number, ()), context.until)
+        if action.ended_at is None or (action.state == "done" and action.ended_at > context.since):
+            found.setdefault(action.line_folded, []).append(action)
     in_order = sorted(
         found, key=lambda label: re.sub("[0-9]+", lambda number: number[0].zfill(9), label)
     )  # C2, C10

@@ -6,6 +6,7 @@ Dates elsewhere look ahead. Here "july" is the last July that has begun.
 from __future__ import annotations
 
 import re
+from contextlib import suppress
 from datetime import date, datetime, time, timedelta
 from typing import Final
 
@@ -15,7 +16,7 @@ from bot.moments.tokens import MONTH, MONTHS, fold, terms
 from bot.moments.zones import local, rules_of
 from bot.refusals import Misread
 from bot.text import Day, Text, Words
-from bot.text.vocabulary import known, pattern
+from bot.text.vocabulary import known, one_of, pattern, vocabulary
 
 _DAY: Final = timedelta(days=1)
 _LENGTHS: Final = {"month": 1, "quarter": 3, "semester": 6, "year": 12}
@@ -30,6 +31,19 @@ _TO: Final = (
     r"|(?<=[^\W\d_]{3})-(?=[^\W\d_])|(?<=\d{4})-(?=\d{4}$)|(?<=q\d)-(?=q)"
 )
 """Between the first and the last day. A bare hyphen is one only where it joins two of a kind: `july-september`."""
+
+
+_NEAR: Final = one_of("this year, last year, this quarter, last quarter, this month, last month")
+"""Elsewhere, dates never look back. So each language has these among its words."""
+_ALSO: Final = (
+    (r"\b(?:past|previous)\b", "last"),
+    (r"^(q\d|\d\d?)[-/](\d{4})$", r"\2-\1"),
+    (r"^(first|second) half(?: of)?(?= \d{4}$|$)", r"\1 half of the year"),
+    (r"^(\d{4})年(.+季度)$", r"\2 \1"),
+    (r"^([1-4])(?:-?й)? квартал", r"q\1"),
+    (r"(?<=\d{4}) год[ау]?$", ""),
+)
+"""Other ways to write the same."""
 
 
 @frozen
@@ -91,7 +105,7 @@ def day_of(at: datetime, zone: str) -> date:
 
 def read_period(typed: str, today: date) -> Period:
     """`2027`, `q3`, `last quarter`, `july to september`, `1 july 2026 to 15 august 2027`. Raises Misread."""
-    plain = pattern(r"^(?:{from}|{of}|{between}|{for}|{in}|{since})\s+").sub("", typed.strip())
+    plain = pattern(r"^(?:{from}|{of}|{between}|{for}|{in}|{since}|за)\s+").sub("", typed.strip())
     ends = [end.strip() for end in pattern(_TO).split(plain)]
     try:
         if len(ends) != 2:
@@ -119,8 +133,16 @@ def read_period(typed: str, today: date) -> Period:
 
 def _read_one(typed: str, today: date, latest: date) -> Period:
     """Without a year, the last one that has begun by the day `latest`. Raises ValueError."""
+    typed = re.sub(r"\d", lambda digit: str(int(digit[0])), typed.casefold())  # Arabic digits, too.
+    meant = (english for language in known() for english in vocabulary(language).english.get(typed, ()))
+    typed = next((each for each in meant if each in _NEAR), typed)
+    for written, usual in _ALSO:
+        typed = re.sub(written, usual, typed)
+    if of_year := re.fullmatch(r"(.+?) (?:of )?(this|last) year", typed):
+        with suppress(ValueError):
+            return _read_one(f"{of_year[1]} {today.year - (of_year[2] == 'last')}", today, latest)
     if iso := re.fullmatch(
-        rf"(?i){_YEAR}(?:年|[-/ ]?q(?P<quarter>[1-4])|-(?P<month>\d\d?)(?:-(?P<day>\d\d?))?)?", typed
+        rf"{_YEAR}(?:年|[-/ ]?q(?P<quarter>[1-4])|-(?P<month>\d\d?)(?:-(?P<day>\d\d?))?)?", typed
     ):
         return _in_year(
             int(iso["year"]), iso["quarter"], "", int(iso["month"]) if iso["month"] else None, iso["day"]
@@ -133,8 +155,16 @@ def _read_one(typed: str, today: date, latest: date) -> Period:
                 first = Period.of_months(today, length, back * max(int(near[2] or 1), 1))
                 last = Period.of_months(today, length, back)
                 return Period(min(first.first, last.first), max(first.last, last.last))
-            if phrase == "today":
-                return Period(today, today)
+            if near := re.fullmatch(r"last (\d{1,3}) (day|week)", phrase):
+                return Period(today - int(near[1]) * (7 if near[2] == "week" else 1) * _DAY, today)
+            monday = today - today.weekday() * _DAY
+            if days := {
+                "today": (today, today),
+                "yesterday": (today - _DAY, today - _DAY),
+                "this week": (monday, monday + 6 * _DAY),
+                "last week": (monday - 7 * _DAY, monday - _DAY),
+            }.get(phrase):
+                return Period(*days)
             if named := re.fullmatch(rf"(?:{_NAMED})(?: {_YEAR})?", phrase):
                 month = MONTHS.index(named["month"]) + 1 if named["month"] else None
                 given = named["quarter"], named["half"], month, named["day"] or named["after"]

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterable
-from datetime import datetime, timedelta
+from datetime import timedelta
 from typing import Final
 
 from bot.blocks import Block, Button, Buttons, Heading, Paragraph, Quote, Small, button
@@ -14,7 +14,7 @@ from bot.parse.spec import spec_of
 from bot.refusals import Misread, malformed, not_found
 from bot.reports import Item, ReportContext, Section
 from bot.rights import can_use
-from bot.text import Date, Day, Link, Text, Words
+from bot.text import Date, Day, Text, Words
 from bot.text.phrases import lines, sentence
 from commands.report import content, views
 from commands.report.commands import Balance, Show, Write
@@ -178,23 +178,9 @@ def to_read(context: ReportContext[Session]) -> Iterable[Item]:
         )
         if report.period == year:
             return
-    if context.at < ended + FRESH and _was_there(context, ended):
+    if context.at < ended + FRESH and groups.profile(tx, group.id).created_at < ended:
         label = Text("Read {year}", year=str(year))
-        yield Item(ended, year.words(group.zone), (views.read(group, year, label),))
-
-
-def _was_there(context: ReportContext[Session], at: datetime) -> bool:
-    return groups.profile(context.tx, context.group.id).created_at < at
-
-
-def last_year(context: ReportContext[Session]) -> Iterable[Item]:
-    """For the first weekly post of a year, where there is no pinned card."""
-    group, web = context.group, context.registry.web
-    year = Period.of_months(day_of(context.at, group.zone), 12, back=1)
-    ended = year.ends(group.zone)
-    if web is not None and group.address and context.since < ended and _was_there(context, ended):
-        link = Link(Text("Read {year}", year=str(year)), f"{web.url}/{group.address}/{year}")
-        yield Item(ended, Text("{link}", link=link), label=Text("Report"))
+        yield Item(ended, label, (views.read(group, year, label),), label=Text("Report"), short=str(year))
 
 
 def on_group_page(call: Call[Session]) -> Iterable[Block]:

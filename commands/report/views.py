@@ -99,14 +99,15 @@ def objections(raised: Sequence[tuple[str, bool]]) -> Words | None:
         return None
     n, answered = len(raised), sum(has_answer for _, has_answer in raised)
     withdrawn = sum(state in ("withdrawn", "resolved") and not has_answer for state, has_answer in raised)
-    text = Text("{n}, all answered.", n=n) if n > 1 else Text("1, answered.")
-    if answered < n:
-        numbers = [Text("{n}", n=n), *((Text("{n} answered", n=answered),) if answered else ())]
-        numbers += (Plural("{n} withdrawn", "{n} withdrawn", n=withdrawn),) if withdrawn else ()
-        numbers += (
-            (Text("{n} without an answer", n=n - answered - withdrawn),) if n > answered + withdrawn else ()
-        )
-        return labelled(Text("Objections:"), _listed(numbers))
+    waiting = n - answered - withdrawn
+    kinds = (
+        (Text("{n} answered", n=answered), answered),
+        (Plural("{n} withdrawn", "{n} withdrawn", n=withdrawn), withdrawn),
+        (Text("{n} without an answer", n=waiting), waiting),
+    )
+    text = _listed(words for words, many in kinds if many)
+    if answered == n:
+        text = Text("{n}, all answered.", n=n) if n > 1 else Text("1, answered.")
     return labelled(Text("Objections:"), text)
 
 
@@ -144,8 +145,8 @@ def powers(used: Sequence[Words]) -> Words | None:
 
 
 def _of_label(actions: Sequence[Action], until: datetime) -> Words:
-    still = [each for each in actions if each.ended_at is None or each.ended_at > until]
-    late = sum(each.due_at is not None and each.due_at <= until for each in still)
+    still = [each for each in actions if each.ended_at is None]
+    late = sum(each.is_late(until) for each in still)
     numbers = (
         (Plural("{n} done", "{n} done", n=len(actions) - len(still)), len(actions) - len(still)),
         (Text("{n} under way", n=len(still)), len(still)),
@@ -238,9 +239,9 @@ def actions(by_label: Sequence[Sequence[Action]], until: datetime) -> Iterable[B
         yield Heading(verbatim(some[0].line))
         for each in some:
             text: Words = Text("{state}.", state=Text("Under way"))
-            if each.ended_at is not None and each.ended_at <= until:
+            if each.ended_at is not None:
                 text = Text("{state}.", state=Text("Done", context="decision"))
-            elif each.due_at is not None and each.due_at <= until:
+            elif each.is_late(until):
                 text = Text("{state}, late.", state=Text("Under way"))
             yield Entry(each.short, verbatim(each.text), text, each.opened_at)
 

@@ -5,7 +5,7 @@ from typing import NamedTuple
 
 import sqlalchemy as sa
 
-from storage.actions import ACTION, ACTIONS, Action
+from storage.actions import ACTION, ACTIONS, STEPS, Action, Step
 from storage.db.base import short_id_in
 from storage.db.prepared import Statement
 from storage.db.query import rows, writes
@@ -15,31 +15,27 @@ from storage.polls.polls import POLL, QUESTION
 from storage.record import ENTRY, opened_text
 
 UPDATED = "decision.reported"
-"""The kind of entry for an update. Its subject is the whole, also where it tells of one part."""
+"""The kind of entry for an update. Its subject is the whole, also where it tells of one part. Only in old records it
+may be a part."""
 
 
 class Update(NamedTuple):
     seq: int
     at: datetime
+    subject: str
     body: str
     note: str
 
 
-class ActionStep(NamedTuple):
-    """An entry about an action: "action.added", "action.reopened", "action.done" or "action.dropped"."""
-
-    seq: int
-    at: datetime
-    kind: str
-    number: int
-
-
 @rows(Update)
-def updates(group_id: int, short: str) -> Statement:
-    """Of the decision with this short id."""
+def updates(group_id: int, number: int) -> Statement:
+    """Of the decision with this number."""
     note = opened_text(ENTRY.c.group_id, ENTRY.c.seq, "note")
-    about = ENTRY.c.group_id == group_id, ENTRY.c.subject == short, ENTRY.c.kind == sa.literal(UPDATED)
-    return sa.select(ENTRY.c.seq, ENTRY.c.at, ENTRY.c.body, note).where(*about)
+    shorts = sa.select(short_id_in(DECISION, "D")).where(
+        DECISION.c.group_id == group_id, DECISION.c.number == number
+    )
+    about = ENTRY.c.group_id == group_id, ENTRY.c.subject.in_(shorts), ENTRY.c.kind == sa.literal(UPDATED)
+    return sa.select(ENTRY.c.seq, ENTRY.c.at, ENTRY.c.subject, ENTRY.c.body, note).where(*about)
 
 
 def _follow_up(group_id: int, poll_id: int) -> tuple[sa.ColumnElement[bool], ...]:
@@ -53,13 +49,10 @@ def actions(group_id: int, poll_id: int) -> Statement:
     return ACTIONS.where(*_follow_up(group_id, poll_id))
 
 
-@rows(ActionStep)
+@rows(Step)
 def action_steps(group_id: int, poll_id: int) -> Statement:
     """Of the same actions."""
-    kinds = [sa.literal(f"action.{step}") for step in ("added", "reopened", "done", "dropped")]
-    about = (ENTRY.c.group_id == ACTION.c.group_id) & (ENTRY.c.subject == short_id_in(ACTION, "A"))
-    query = sa.select(ENTRY.c.seq, ENTRY.c.at, ENTRY.c.kind, ACTION.c.number).join_from(ACTION, ENTRY, about)
-    return query.where(*_follow_up(group_id, poll_id), ENTRY.c.kind.in_(kinds))
+    return STEPS.where(*_follow_up(group_id, poll_id))
 
 
 @rows(tuple)

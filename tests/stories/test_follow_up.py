@@ -8,6 +8,7 @@ from datetime import UTC, datetime
 
 from bot.boundary import Door, Form
 from storage import record
+from storage.polls.progress import UPDATED
 from tests.stories.assembly import CIVIL, GOVERNMENT, PRIVATE, seated
 from tests.stories.deciding import GNSO, declared
 from tests.world import Actor, World, text_of
@@ -146,3 +147,18 @@ async def test_icanns_17_recommendations_over_11_updates(world: World) -> None:
     assert [int(row[2]) for row in rows] == [3, 3, 3, 4, 5, 5, 5, 5, 5, 5, 5]
     assert [int(row[3]) for row in rows] == [4, 4, 5, 11, 12, 12, 12, 12, 12, 12, 12]
     assert "Their parts: 3 done, 5 under way, 9 not started." in (await ben.says('/report "q3 2027"')).text
+
+
+async def test_an_old_record_has_entries_on_single_parts(world: World) -> None:
+    _, ben, _ = await adopted(world, range(1, 4))
+    await world.passes(days=40)
+
+    async def was_said(subject: str, state: str) -> str:
+        await world.app.store.write(
+            lambda tx: record.append(tx, 1, UPDATED, world.now, by=1, subject=subject, facts={"state": state})
+        )
+        return (await ben.says("/decision D-1")).text
+
+    assert "1 passed on: 2\n2 not started: 1, 3" in await was_said("D-1.2", "reported-back")
+    assert "Their parts: 1 passed on, 2 not started." in (await ben.says("/report 2027")).text
+    assert "3 done: 1–3" in await was_said("D-1", "done")

@@ -49,7 +49,9 @@ async def window(actor: Actor, label: str) -> Form:
         "2026": "2026", "last year": "2026", "2027年": "2027", "july to september": "2027-q3",
         "jul-sep 2026": "2026-q3",
         "Q3": "2027-q3", "last quarter": "2027-q3", "juillet à septembre": "2027-q3", "7月到9月": "2027-q3",
-        "december": "2026-12",
+        "december": "2026-12", "el año pasado": "2026", "в прошлом году": "2026", "上季度": "2027-q3",
+        "العام الماضي": "2026", "q3 last year": "2026-q3", "Q3/2026": "2026-q3", "last week": "2027-09-27..2027-10-03",
+        "last 30 days": "2027-09-05..2027-10-05",
         "november to february": "2026-11-01..2027-02-28", "2025-2026": "2025-01-01..2026-12-31",
         "1 july to today": "2027-07-01..2027-10-05", "since march": "2027-03-01..2027-10-05",
     }.items(),
@@ -191,3 +193,31 @@ async def test_in_january_the_pinned_card_leads_to_the_last_year(world: World) -
     assert (await ana.presses("Read 2026")).text.startswith("Tea, 2026")
     await world.passes_until(on(2027, 2, 9))
     assert not (await ana.presses("Read 2026")).ok
+
+
+async def test_what_happens_later_does_not_change_an_old_report(world: World) -> None:
+    ana, ben, _ = await three(world)
+    await says(ana, '/poll "Review?" parts:"Data | Users | Staff"', '/poll "Old rule?"', '/poll "Oops?"')
+    await says(ben, '/object P-3 "No way"', "/vote P-1 yes", "/vote P-2 yes")
+    await says(ana, '/poll cancel P-3 "A slip"', "/vote P-1 yes", "/vote P-2 yes")
+    await world.passes(days=14)
+    await says(ana, '/action "Late" due:tomorrow D-1.1 line:C5', '/action "Dropped" for D-1.2 line:C5')
+    await says(ana, '/action "Reopened" line:C5', "/action done A-3", "/decision status D-2 done")
+    await world.passes_until(on(2027, 1, 4))
+    before = (await ben.says("/report 2026")).text
+    assert before.startswith(
+        "Tea, 2026\n2 decisions. 1 done, 1 under way. 1 is late.\n"
+        "Their parts: 2 under way, 1 not started. 1 is late.\n"
+    )
+    assert "C5: 1 done, 2 under way. 1 is late." in before
+    assert "Objections" not in before, "nobody can answer one in a poll that was cancelled"
+
+    await says(ana, '/action due A-1 "30 june"', "/action drop A-2", "/action reopen A-3")
+    await says(ana, '/poll "New rule?" closes:"in 4 days"', "/vote yes")
+    await says(ben, "/vote yes")
+    await world.passes(days=5)
+    await says(ana, "/decision supersede D-2 by:D-3", "/decision supersede D-1.1 by:D-3")
+    assert (await ben.says("/report 2026")).text == before
+    since = (await ben.says('/report "2026 to 2027"')).text
+    assert "3 decisions. Replaced: 1.\n" in since
+    assert "C5: 2 under way.\n" in since

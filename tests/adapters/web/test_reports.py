@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 from tests.adapters.web.site import Site, link_in, text_of
 from tests.adapters.web.test_door import founded, joins
 from tests.stories.assembly import CIVIL, GOVERNMENT, seated
@@ -105,3 +107,14 @@ async def test_a_facilitator_without_a_chat_follows_up_and_reports(site: Site) -
     page = await site.visitor().reads("/harmattan/D-1")
     assert "1 Data Done Sat 2 Jan 2027 It is online. 2 Users Under way, late. ben due" in page.said
     assert "Follow-up</button>" not in page.text
+
+
+async def test_the_first_weekly_mail_of_a_year_leads_to_the_last_one(site: Site) -> None:
+    await founded(site)
+    await joins(site, site.visitor())
+    await says(site.world.person("ana"), "/group set public:no")
+    await site.world.passes(days=50)
+    (letter,) = (each for each in site.letters.take() if "Read 2026" in text_of(each))
+    link = re.search(r"http\S+", text_of(letter).partition("Read 2026")[2])
+    assert link is not None
+    assert "2026 No decisions." in (await site.visitor().reads(link[0])).said, "the link is her own"
