@@ -61,7 +61,7 @@ async def title_links(
         urls = {}
         for to in titles:
             given = {GROUP: to.channel.channel[1:]}
-            if to.message.isdecimal():  # The report of a year. Members read more there than the public.
+            if to.message.isdecimal():  # The report of a year.
                 report = next(each for each in engine.specs.values() if A_YEAR in each.command.pages)
                 given[report.params[0].name] = to.message
                 urls[_path(to)] = links.link(Pass(account.user, report.path, given, is_limited=True))

@@ -102,7 +102,8 @@ def read_week(
         decided=lines(decided, page),
         undecided=lines(undecided, page),
         open=lines(to_vote_on, page),
-        standing=tuple((item.label, item.text) for item in standing if item.label is not None),
+        # Only one's own e-mail can lead to the year of a private group. Chats have the pinned card for that.
+        standing=tuple((item.label, item.text) for item in standing if item.label and not item.short.isdecimal()),
         care=lines(care),
         coming=lines(sorted([*to_vote_on, *ahead], key=lambda item: item.at)),
         offers=lines(items_of(registry, context, Section.OFFERS)) if coordinates else Lines(),

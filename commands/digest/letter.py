@@ -38,8 +38,6 @@ def this_week(reader: ReportContext[Session]) -> Iterator[News]:
     )
     running = items_of(context.registry, replace(context, person=None), Section.OPEN)
     standing = items_of(context.registry, context, Section.STANDING)
-    reports = items_of(context.registry, context, Section.REPORTS)
-    standing += (item for item in reports if item.short and due.told_from < item.at <= due.told_at)
     if not (
         decided
         or undecided

@@ -26,7 +26,7 @@ feature = Feature[Session](
     overview=Overview(
         waits=(sending.needs,),
         sought=(digests.OWED,),
-        lines={Section.REPORTS: show.to_read},
+        lines={Section.REPORTS: show.to_read, Section.STANDING: show.last_year},
         page=show.on_group_page,
     ),
     entries={"report.scheduled": Text("Report set up"), reports.SENT: PublicEntry(Text("Report sent"))},

@@ -14,7 +14,7 @@ from bot.parse.spec import spec_of
 from bot.refusals import Misread, malformed, not_found
 from bot.reports import Item, ReportContext, Section
 from bot.rights import can_use
-from bot.text import Date, Day, Text, Words
+from bot.text import Date, Day, Link, Text, Words
 from bot.text.phrases import lines, sentence
 from commands.report import content, views
 from commands.report.commands import Balance, Show, Write
@@ -33,6 +33,8 @@ MOST_LABELS: Final = 100
 """On a page, and in a text to copy."""
 AT_ONCE: Final = 30
 """Lines of one piece to copy."""
+MOST_COPIED: Final = 60
+"""Decisions and consultations in a text to copy, in a chat."""
 MOST_WRITTEN: Final = 200
 """Reports among which those of a period are looked for."""
 
@@ -74,7 +76,11 @@ def show(call: Call[Session], command: Show) -> Reply:
     if command.plain:
         told = (numbers, *answers, *views.labels(by_label, context.until, MOST_LABELS))
         texts = [block.text for block in told if isinstance(block, Paragraph)]
-        copied = [views.title(group, period), *texts, *_listed(context), *notes]
+        listed = [*_listed(context)]
+        if not call.is_page and (more := len(listed[MOST_COPIED:])):
+            listed[MOST_COPIED:] = (Text("and {k} more", k=more),)
+            notes.append(Text("To copy all, choose a shorter time, or open the report on the web."))
+        copied = [views.title(group, period), *texts, *listed, *notes]
         pieces = (copied[start : start + AT_ONCE] for start in range(0, len(copied), AT_ONCE))
         return Reply(tuple(Quote(lines(*piece), copied=True) for piece in pieces))
     blocks: list[Block] = [Heading(views.title(group, period)), numbers, *answers]
@@ -178,9 +184,28 @@ def to_read(context: ReportContext[Session]) -> Iterable[Item]:
         )
         if report.period == year:
             return
-    if context.at < ended + FRESH and groups.profile(tx, group.id).created_at < ended:
+    if context.at < ended + FRESH and _was_there(context, ended):
         label = Text("Read {year}", year=str(year))
-        yield Item(ended, label, (views.read(group, year, label),), label=Text("Report"), short=str(year))
+        yield Item(ended, label, (views.read(group, year, label),))
+
+
+def _was_there(context: ReportContext[Session], at: datetime) -> bool:
+    return groups.profile(context.tx, context.group.id).created_at < at
+
+
+def last_year(context: ReportContext[Session]) -> Iterable[Item]:
+    """For the first weekly post of a year, where there is no pinned card. A private group has no page that everybody
+    can open: there each reader gets a link of their own."""
+    group, web = context.group, context.registry.web
+    year = Period.of_months(day_of(context.at, group.zone), 12, back=1)
+    ended, read = year.ends(group.zone), Text("Read {year}", year=str(year))
+    if web is None or context.since >= ended or not _was_there(context, ended):
+        return
+    if group.public_from is not None and group.public_from < ended:
+        link = Link(read, f"{web.url}/{group.address}/{year}")
+        yield Item(ended, Text("{link}", link=link), label=Text("Report"))
+    else:
+        yield Item(ended, read, label=Text("Report"), short=str(year))
 
 
 def on_group_page(call: Call[Session]) -> Iterable[Block]:

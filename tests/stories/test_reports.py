@@ -221,3 +221,13 @@ async def test_what_happens_later_does_not_change_an_old_report(world: World) ->
     since = (await ben.says('/report "2026 to 2027"')).text
     assert "3 decisions. Replaced: 1.\n" in since
     assert "C5: 2 under way.\n" in since
+
+
+async def test_a_chat_has_no_room_to_copy_hundreds_of_decisions(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("commands.report.show.MOST_COPIED", 1)
+    ana, ben, _ = await three(world)
+    await says(ana, '/poll "Tea?"', '/poll "Milk?"', "/vote P-1 yes", "/vote P-2 yes")
+    await says(ben, "/vote P-1 yes", "/vote P-2 yes")
+    await world.passes(days=14)
+    assert "D-1 Tea? Passed.\nand 1 more\n" in (await ana.says("/report 2026 plain:yes")).text
+    assert "D-2 Milk? Passed." in await on_page(ana, "report show", period="2026", plain="yes")
