@@ -33,7 +33,7 @@ MOST_LABELS: Final = 100
 """On a page, and in a text to copy."""
 AT_ONCE: Final = 30
 """Lines of one piece to copy."""
-MOST_COPIED: Final = 60
+MOST_COPIED: Final = 40
 """Decisions and consultations in a text to copy, in a chat."""
 MOST_WRITTEN: Final = 200
 """Reports among which those of a period are looked for."""

@@ -230,7 +230,9 @@ def responses(group: Group, consultations: Sequence[Heard]) -> tuple[Block, ...]
         )
         return asked, comments_received(heard.comments), done
 
-    table = Table((Text("We asked"), Text("You said"), Text("We did")), tuple(map(row, consultations)))
+    table = Table(
+        (Text("We asked"), Text("You said"), Text("We did")), tuple(map(row, consultations)), folds=True
+    )
     return (Heading(Text("We asked, you said, we did")), table) if consultations else ()
 
 

@@ -76,6 +76,7 @@ async def test_we_asked_you_said_we_did(site: Site) -> None:
     assert "1 Scope cleo on part 1: Too wide The text stays. It has to be." in table.said
     assert "<b>Too high</b> The text changes. We halved them." in table.said
     assert "Why any? No answer yet." in table.said
+    assert 'data-head="We did"' in table.text, "on a phone each answer stands below its comment"
     assert "pills" not in table.text
     assert "1 comment is hidden" in table.said
     assert "We halved them." in (await visitor.reads("/tea/answers.csv?poll=P-1")).text
