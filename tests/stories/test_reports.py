@@ -225,6 +225,7 @@ async def test_what_happens_later_does_not_change_an_old_report(world: World) ->
 
 async def test_a_chat_has_no_room_to_copy_very_many_decisions(world: World) -> None:
     ana, *_ = await seated(world, ana=GOVERNMENT)
+    world.stage.looks = False
     for number in range(1, 42):
         await says(ana, f'/poll "Question {number}?" closes:tomorrow', f"/vote P-{number} yes")
         await world.passes(hours=12)
