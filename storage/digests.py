@@ -1,4 +1,4 @@
-"""The weekly post of each group, and the digest of its coordinators: how often they come, and what was told last."""
+"""*This week* of each group, and the digest of its coordinators: how often they come, and what was told last."""
 
 from datetime import datetime
 

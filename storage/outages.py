@@ -14,7 +14,7 @@ from storage.db.prepared import Statement, upsert
 from storage.db.query import row, rows, writes
 from storage.db.transaction import Transaction
 from storage.groups.tables import COORDINATES, HOME, SEAT, begins, in_own_groups
-from storage.outbox import IS_CARD, LISTED, OUTBOX, PARKED, PENDING, SENDING, TIMER, post_card
+from storage.outbox import IS_CARD, LISTED, OUTBOX, PARKED, PENDING, REMOVED, SENDING, TIMER, post_card
 
 SHORTEST, LONGEST = 2, 300
 """Seconds until we try a platform again: at first, and at most."""
@@ -83,7 +83,7 @@ def end(place: str, tried_at: datetime) -> Statement:
 
 def gather(tx: Transaction, place: str, at: datetime) -> None:
     """If several messages wait in a channel, one list replaces them. Cards stay: they show the newest state.
-    So do messages that may have arrived."""
+    So do messages that may have arrived, and those that only delete one."""
     for address, messages in groupby(_due(tx, place, at), key=lambda each: each[0]):
         numbers = [number for _, number in messages]
         known = _unsent_list(tx, address)
@@ -101,6 +101,7 @@ def _due(place: str, at: datetime) -> Statement:
     waits = (
         OUTBOX.c.state == PENDING,
         ~OUTBOX.c.card,
+        OUTBOX.c.kind != REMOVED,
         OUTBOX.c.doubted_at.is_(None),
         OUTBOX.c.not_before <= at,
     )

@@ -165,7 +165,8 @@ def _markdown(line: str, now: datetime) -> str:
             return f"{at.day} {at:%B %Y %H:%M}"
         hours = round((at - now).total_seconds() / 3600)
         length = f"{abs(hours)} hours" if abs(hours) < 36 else f"{round(abs(hours) / 24)} days"
-        return f"in {length}" if hours >= 0 else f"{length} ago"
+        length = length if hours else f"{abs(at - now).seconds // 60} minutes"
+        return f"in {length}" if at >= now else f"{length} ago"
 
     tag = {"###": "h3", "-#": "small"}.get(line.partition(" ")[0], "p")
     text = re.sub(r"<t:(\d+):(\w)>", date, line if tag == "p" else line.partition(" ")[2])

@@ -13,7 +13,7 @@ from adapters.discord.limits import THREAD
 from adapters.discord.markup import PLAIN
 from adapters.discord.rendering import Notice
 from bot.addresses import ChannelRef
-from bot.blocks import Tone, tone_of
+from bot.blocks import Tone
 from bot.boundary import View
 from bot.text import Text
 from bot.text.short import cut
@@ -66,12 +66,8 @@ class Forums:
     async def show(self, post: ChannelRef, title: str, view: View, *, is_own: bool) -> None:
         """Says in a post how its question stands. `is_own`: we began the post, so its title is ours. Other
         threads have no tags, and stay as they are."""
-        tone = tone_of(view.blocks)
-        if tone is None or not view.is_question:
+        if (tone := view.standing) is None:
             return
-        tone = (
-            Tone.OPEN if tone is Tone.CARE else tone
-        )  # With an objection, or before its outcome is declared.
         state = write(_STATES[tone], view.reader, PLAIN) if tone in _STATES else ""
         if self._shown.get(post.thread) == state:
             return

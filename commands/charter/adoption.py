@@ -69,6 +69,8 @@ def _change(call: Call[Session], command: Propose, confirm: Button, undoing: tup
     if group.stage is Stage.FORMING:
         charters.propose(tx, key, group.id, wanted.preset, overrides, rules, call.seat.number, call.at)
         _adopt(call, group.id, key, call.seat.number, facts)
+        for home in groups.homes(tx, group.id):  # After a poll, its result says so.
+            outbox.post(tx, ADOPTED, key, home, call.at)
         return views.adopted(wanted, how_many_vote(call, wanted), *undoing)
     if running := consequences.running(tx, group.id, PURPOSE):
         raise Refusal(
@@ -158,8 +160,6 @@ def _adopt(
     charters.adopt(tx, key, version, at)
     values = {"version": version, **facts}
     record.append(tx, group_id, "charter.adopted", at, by=by, subject=f"charter {version}", facts=values)
-    for home in groups.homes(tx, group_id):
-        outbox.post(tx, ADOPTED, key, home, at)
 
 
 def _wanted(call: Call[Session], command: Propose) -> Charter:

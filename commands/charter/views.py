@@ -208,11 +208,9 @@ def adopted(rules: Charter, turnout: Words | None, *undo: Button) -> Reply:
     return Reply((Paragraph(changed), Buttons(undo)))
 
 
-def announced(group: Group, rules: Charter, poll: str) -> tuple[Block, ...]:
+def announced(group: Group, rules: Charter) -> tuple[Block, ...]:
     """To everybody."""
     changed = labelled(Text("New rules:"), Text("{rules}.", rules=rules_name(rules)))
-    if poll:
-        changed = Text("{changed} {poll} decided it.", changed=changed, poll=poll)
     return Paragraph(changed), Buttons((button(Text("How we decide"), "group charter", group.id),))
 
 

@@ -19,7 +19,7 @@ feature = Feature[Session](
     ),
     records=(Lookup("digest", handlers.find, lambda call, typed, suits: (), lambda digest: str(digest.key)),),
     messages=(
-        Message("weekly post", handlers.weekly_post, on_lists=True),
+        Message(handlers.THIS_WEEK, handlers.this_week, on_lists=True),
         Message(group_page.PAGE, page.card, begins=True, moves=True),
         Message(outbox.REMOVED, lambda context: None),
     ),

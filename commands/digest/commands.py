@@ -1,4 +1,4 @@
-"""The commands about the weekly post and the digest, as people type them."""
+"""The commands about *This week* and the digest, as people type them."""
 
 from enum import StrEnum
 from typing import Annotated
@@ -84,7 +84,7 @@ class Now(Command):
 
 class Send(Command):
     path = "digest send"
-    about = Text("The weekly post or the digest is due")
+    about = Text("The week or the digest is due")
     right = Right.CLOCK
     scope = Scope.NONE
     last = True

@@ -197,8 +197,10 @@ def coming(context: ReportContext[Session]) -> Iterable[Item]:
 
 
 def topics(context: ReportContext[Session]) -> Iterable[Item]:
-    """For a meeting: the proposals whose objections nobody has answered."""
-    unanswered = objections.unanswered(context.tx, context.group.id)
+    """For a meeting: the proposals whose objections nobody has answered. A check-in is none."""
+    unanswered = (
+        each for each in objections.unanswered(context.tx, context.group.id) if not each.is_check_in
+    )
     for _, against in groupby(unanswered, key=lambda each: each.poll_id):
         first, *others = against
         text = views.how_many_wait(1 + len(others))
@@ -216,7 +218,9 @@ def in_minutes(
 
     def tell(tx: Session, group_id: int, short: str, name: str) -> MinutesLine | None:
         objection = objections.by_number(tx, group_id, number_of(short, "o"))
-        return MinutesLine(say(objection), objection.poll) if objection else None
+        return (
+            MinutesLine(say(objection), objection.poll) if objection and not objection.is_check_in else None
+        )
 
     return tell
 

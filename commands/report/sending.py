@@ -360,6 +360,7 @@ def _message(context: MessageContext[Session], *, is_own: bool) -> View:
         box.reader if box else (there or group).reader,
         push=Text("Report: {title}", title=title),
         groups=(group.id,) if is_own else (),
+        is_silent=True,
     )
 
 

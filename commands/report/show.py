@@ -188,7 +188,7 @@ def _was_there(context: ReportContext[Session], at: datetime) -> bool:
 
 
 def last_year(context: ReportContext[Session]) -> Iterable[Item]:
-    """For the first weekly post of a year, where there is no pinned card."""
+    """For the first *This week* of a year, where there is no pinned card."""
     group, web = context.group, context.registry.web
     year = Period.of_months(day_of(context.at, group.zone), 12, back=1)
     ended = year.ends(group.zone)

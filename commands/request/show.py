@@ -197,4 +197,4 @@ def answer_card(context: MessageContext[Session]) -> View | None:
         return None
     seen, reader = found
     told = next((each for each in seen.steps if each.step.id == int(step)), None)
-    return View((Paragraph(views.news(seen, told)),), reader) if told else None
+    return View((Paragraph(views.news(seen, told)),), reader, is_silent=True) if told else None

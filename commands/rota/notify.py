@@ -61,7 +61,7 @@ def _need(call: Call[Session], turn: Turn, own: MemberSeat) -> Need | None:
 
 
 def now(context: ReportContext[Session]) -> Iterable[Item]:
-    """For the weekly post: who has each role now."""
+    """For *This week*: who has each role now."""
     for turn in turns.in_state(context.tx, context.group.id, State.RUNNING):
         if turn.holders:
             yield Item(turn.starts_at, views.until(turn), label=views.role_label(turn.role))

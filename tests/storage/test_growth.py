@@ -15,7 +15,7 @@ async def test_other_groups_and_old_cards_cost_nothing(tmp_path: Path) -> None:
     assert all(ratio <= MOST for ratio in grown.values()), grown
 
 
-async def test_five_years_cost_an_inbox_a_vote_and_the_pinned_card_nothing(tmp_path: Path) -> None:
+async def test_five_years_cost_an_inbox_a_vote_and_the_cards_nothing(tmp_path: Path) -> None:
     young, old = await measure_age(tmp_path)
     grown = {name: old[name] / young[name] for name in young}
-    assert all(ratio <= MOST for ratio in grown.values()), (young, old)
+    assert all(ratio <= MOST for ratio in grown.values()), f"{young} {old}"

@@ -331,7 +331,9 @@ async def test_once_a_poll_has_closed_a_coordinator_only_proposes(world: World) 
         await actor.says("/poll vote P-1 yes")
     await dan.says("/poll vote P-1 no")
     over = await world.passes(days=7)
-    assert any("New rules: Robert's Rules: majority. P-1 decided it." in post for post in over.posts)
+    new = (each.text for each in over.step.posts if not each.edited and each.channel == "#main")
+    (told,) = (text for text in new if "Robert" in text)
+    assert "Passed: Shall we use these rules: Robert's Rules: majority?" in told
     assert "Version 3, since Tue 8 Dec." in (await ana.says("/group charter")).text
     assert "Version 2, since Tue 1 Dec." in (await ana.says("/group charter version:2")).text
     assert await entries(world, "P-1") == [

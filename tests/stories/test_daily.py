@@ -110,7 +110,7 @@ async def test_a_day_with_a_message_is_followed_by_one_without(world: World) -> 
     (wednesday,) = (await world.passes(days=1)).told("ben")
     assert "Meet weekly?" in wednesday, "it comes along"
     assert "Settings" in wednesday
-    await asked(world, "Next year?", "friday 18:00")
+    await asked(world, "Next year?", "saturday 18:00")
     await world.passes(hours=20)
     await ana.says('/action add "Book the room" who:@ben')
     assert not (await world.passes(hours=24)).told("ben")
@@ -119,11 +119,13 @@ async def test_a_day_with_a_message_is_followed_by_one_without(world: World) -> 
     assert "Settings" not in friday, "the first message had that"
 
 
-async def test_what_cannot_wait_comes_on_a_day_of_rest(world: World) -> None:
+@pytest.mark.parametrize("closes", ["friday 10:00", "friday 23:00"])
+async def test_what_cannot_wait_comes_on_a_day_of_rest(world: World, closes: str) -> None:
+    """Nobody first hears of a vote on the day on which it closes."""
     await seated(world, ana=GOVERNMENT, ben=CIVIL)
     await asked(world, "Send it?", "thursday 12:00")
     await world.passes(days=1)
-    await asked(world, "Meet weekly?", "friday 10:00")
+    await asked(world, "Meet weekly?", closes)
     (thursday,) = (await world.passes(days=1)).told("ben")
     assert "Meet weekly?" in thursday
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from bot.blocks import Tone
 from bot.boundary import Form
 from bot.refusals import Why
 from tests.stories.assembly import CIVIL, GOVERNMENT, seated
@@ -29,6 +30,7 @@ async def test_eleven_comments_hold_the_next_call_until_each_has_its_answer(worl
         '/call "How styles cascade" asks:comments text:"Layers come last." closes:"in 7 days"'
     )
     assert heard.ok, heard.text
+    assert world.card("P-1").standing is Tone.OPEN, "a forum tags its post so"
     for number in range(1, 12):
         person = world.person(f"reader{number}")
         assert (await person.says(f'/comment P-1 "Point {number}" opinion:changes')).ok
@@ -38,6 +40,7 @@ async def test_eleven_comments_hold_the_next_call_until_each_has_its_answer(worl
         becomes = "changes" if number in CHANGES else "stays"
         assert (await ana.says(f'/objection answer O-{number} "See point {number}." {becomes}')).ok
     assert "**Closed.** 1 comment waits for an answer." in card(world)
+    assert world.card("P-1").standing is Tone.OVER, "it neither passes nor fails"
     for line in (
         '/call "How styles cascade"',
         '/call "Styles cascade" like:P-1',

@@ -30,6 +30,10 @@ class Away(Recorder):
         await self.reach("")
         return await Recorder.edit(self, message, view)
 
+    async def delete(self, message: MessageRef) -> None:
+        await self.reach("")
+        await Recorder.delete(self, message)
+
 
 async def test_hours_without_the_platform(world: World) -> None:
     world.stage.recorder = platform = Away(on_change=world.stage.recorder.on_change)
@@ -61,3 +65,24 @@ async def test_hours_without_the_platform(world: World) -> None:
     for once in ("Bring the minutes", "Water the plants", "Passed: Adopt the draft?"):
         assert told.count(once) == 1
     assert "does not answer" not in (await ana.says("/inbox")).text
+
+
+async def test_what_comes_down_meanwhile_stands_there_once(world: World) -> None:
+    world.stage.recorder = platform = Away(on_change=world.stage.recorder.on_change)
+    await world.restarts()
+    ana, *_ = await four(world)
+    await ana.says('/meet "7 dec 10:00" "Call"')
+    for question in ("Tea?", "Milk?"):
+        await ana.says(f'/poll open "{question}" closes:"in 2 weeks"')
+    await world.passes(days=5, hours=23)
+    before = {ref for ref, each in platform.messages.items() if each.view.is_pinned or "M-1" in each.text}
+
+    platform.down = True
+    await world.passes(hours=1, minutes=52)
+    await world.restarts()
+    platform.down = False
+    await world.passes(minutes=6)
+    there = [each for each in platform.messages.values() if not each.channel.is_private]
+    assert not before & {each.ref for each in there}
+    assert sum(each.view.is_pinned for each in there) == 1
+    assert sum(each.text.startswith("M-1") for each in there) == 1

@@ -125,3 +125,33 @@ async def test_what_binds_is_a_proposal_each_time(world: World) -> None:
     await ana.says('/poll "Pay the bills?" "every tuesday 9:00" binding:yes')
     await world.passes(days=22)
     assert len(standing(world, "Pay the bills?")) == 7, "four cards and three results"
+
+
+async def test_an_objection_against_a_check_in_is_on_no_agenda_and_in_no_minutes(world: World) -> None:
+    ana, ben, cleo, _ = await four(world)
+    await ana.says('/poll "Are you well?" "every tuesday 9:00" method:consent')
+    await ana.says('/meet "3 dec 8:30" "Call"')
+    assert (await ben.says('/object P-1 "It is too cold"')).ok
+    assert "Are you well?" not in (await ana.says("/meeting show M-1")).text
+    await world.passes(days=2)
+    assert (await cleo.says('/object P-1 "It is too dark"')).ok
+    await ana.says('/meeting note "We met"')
+    await world.passes(hours=2)
+    minutes = (await ana.says("/meeting show M-1")).text
+    assert "We met" in minutes
+    assert "too dark" not in minutes
+
+
+async def test_who_edits_or_cancels_one_round_reads_of_the_next(world: World) -> None:
+    ana, *_ = await four(world)
+    await ana.says('/poll "Are you wel?" "every tuesday 9:00"')
+    assert "The next round stays as it was." in (await ana.says('/poll edit P-1 question:"Well?"')).text
+    await ana.presses("Edit next round")
+    assert isinstance(world.answer, Form)
+    assert (await ana.fills(world.answer, question="Are you well?")).ok
+    await world.passes(days=15)
+    assert len(standing(world, "Are you well?")) == 1
+    assert "This question comes again Tue 22 Dec" in (await ana.says("/poll cancel P-3 sure:yes")).text
+    assert (await ana.presses("Stop repeating")).ok
+    await world.passes(days=14)
+    assert await entries(world, "P-5") == []

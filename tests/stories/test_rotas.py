@@ -58,7 +58,7 @@ async def waits(actor: Actor) -> str:
 
 
 def posts(heard: Heard) -> list[str]:
-    """What was posted about rotations alone: neither the weekly post nor the group's page."""
+    """What was posted about rotations alone: not the pinned card."""
     return [
         text
         for text in heard.posts

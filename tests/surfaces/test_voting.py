@@ -114,16 +114,26 @@ async def test_points_for_many_answers(world: World) -> None:
     await ben.presses("Give points", on="P-1")
     window = world.answer
     assert isinstance(window, Form)
+    empty = {field.name: "" for field in window.fields}
+    assert len(empty) == 5
+    heard = await ben.fills(window, **empty | {"choice 1": "#1=5", "choice 2": "#2=4"})
+    assert "More answers follow." in heard.text
+    await ben.presses("Next")
+    window = world.answer
+    assert isinstance(window, Form)
     as_in_book("vote-score-many", window)
-    points = {
-        "choice 5": "#1=5 | #2=5",
-        "choice 4": "#2=4",
-        "choice 3": "",
-        "choice 2": "",
-        "choice 1": "#7=1",
-    }
-    heard = await ben.fills(window, **points)
-    assert heard.text.startswith("Your points: Rural access 5, Prices 5 and Youth 1")
+    heard = await ben.fills(window, **{"choice 6": "#6=0", "choice 7": "#7=1"})
+    assert heard.text.startswith("Your points: Rural access 5, Prices 4 and Youth 1")
+    assert "More answers follow." not in heard.text
+
+    await ben.presses("Change")
+    window = world.answer
+    assert isinstance(window, Form)
+    heard = await ben.fills(window, **empty | {"choice 1": "#1=0", "choice 2": "#2=4"})
+    assert heard.text.startswith("Your points: Prices 4 and Youth 1"), "the other page stays"
+    assert (await ben.says("/vote P-1 Health=3")).text.startswith("Your points: Health 3\n"), (
+        "a line says all"
+    )
 
 
 async def test_meeting_times(world: World) -> None:

@@ -6,16 +6,18 @@ from __future__ import annotations
 from dataclasses import replace
 from datetime import datetime, timedelta
 
+from bot.blocks import Block, Button, Buttons, Paragraph, button
 from bot.feature import Call
 from bot.frozen import frozen
 from bot.moments.rhythm import Rhythm, first, following, settled
 from bot.moments.rules import Freq
 from bot.moments.zones import local, rules_of
 from bot.refusals import malformed
-from bot.text import Code, Text
+from bot.text import Code, Text, When
 from commands.poll.asking.validate import WEEK, is_check_in
 from commands.poll.commands import Open
 from commands.poll.rules.methods import Method
+from commands.poll.values import State
 from storage.polls import repeats
 from storage.polls.polls import PollBase
 from storage.polls.repeats import PollRepeat
@@ -80,3 +82,20 @@ def next_times(repeat: PollRepeat, poll: PollBase, at: datetime) -> tuple[dateti
     closes = max(local(wall[2] + (wall[1] - wall[0]), repeat.zone), again + timedelta(minutes=1))
     then = following(Rhythm(repeat.rhythm), repeat.zone, again, repeat.anchor) if poll.is_check_in else None
     return again, min(closes, then or closes)
+
+
+def still_comes(tx: Session, poll: PollBase, *, was_edited: bool) -> tuple[Block, ...]:
+    """To somebody who edited or cancelled one round: the next one is a poll of its own, and comes as it was."""
+    again = repeats.next_planned(tx, poll.id) if poll.state == State.OPEN else None
+    if again is None:
+        return ()
+    if was_edited:
+        edit = button(Text("Edit next round"), "poll amend", again.group_id, poll=again.key, window="yes")
+        return Paragraph(Text("The next round stays as it was.")), Buttons((edit,))
+    comes = Text("This question comes again {opens}.", opens=When(again.opens_at))
+    return Paragraph(comes), Buttons((stop_button(again.group_id, again.key),))
+
+
+def stop_button(group_id: int, planned: str) -> Button:
+    """Cancels the round that is planned, and so all after it."""
+    return button(Text("Stop repeating"), "poll withdraw", group_id, poll=planned, sure="yes")

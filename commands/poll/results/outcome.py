@@ -1,6 +1,6 @@
 """What became of a question that is over: the one source for all places that tell of it.
 
-Cards, lists, the weekly post, minutes, pages and e-mails show an `Outcome`, or its word alone. None of them reads
+Cards, lists, *This week*, minutes, pages and e-mails show an `Outcome`, or its word alone. None of them reads
 stored results or decisions: an import rule sees to that.
 """
 

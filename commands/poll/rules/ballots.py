@@ -169,7 +169,7 @@ def read_vote(
             raise
         twice = bad.candidates[0]
         choice = read_choice(rules, options, _once(options, typed))
-    if place > 1:
+    if ranked and place > 1:
         choice = ">".join((*before.split(">")[: place - 1], choice))
     return choice, twice if ranked else ""
 

@@ -44,7 +44,7 @@ def read_marks(method: Method, options: Sequence[str], typed: str) -> str:
     if fold(typed) in _NONE:
         return NONE
     if method is Method.AVAILABILITY and fold(typed) in _ALL:
-        return _stored(method, {f"#{number}": "yes" for number, _ in enumerate(options, 1)})
+        return stored_marks(method, {f"#{number}": "yes" for number, _ in enumerate(options, 1)})
     if "=" not in typed:
         try:
             return _row(method, options, typed)
@@ -58,7 +58,7 @@ def read_marks(method: Method, options: Sequence[str], typed: str) -> str:
             picked = [option(options, each) for each in suiting]
             if ABSTAIN in picked:
                 raise BadChoice(typed, ChoiceFault.UNKNOWN, numbered(options))
-            return _stored(method, dict.fromkeys(picked, "yes"))
+            return stored_marks(method, dict.fromkeys(picked, "yes"))
         typed = join_list(pairs)
     marks: dict[str, str] = {}
     for part in split_list(typed):
@@ -69,7 +69,7 @@ def read_marks(method: Method, options: Sequence[str], typed: str) -> str:
         if pick in marks:
             raise BadChoice(typed, ChoiceFault.TWICE, (pick,))
         marks[pick] = _mark(method, mark)
-    return _stored(method, marks)
+    return stored_marks(method, marks)
 
 
 def _pair(method: Method, typed: str) -> str:
@@ -91,7 +91,7 @@ def _row(method: Method, options: Sequence[str], typed: str) -> str:
     if len(words) != len(options):
         raise BadChoice(typed, ChoiceFault.MARK, LEVELS[method])
     marks = {f"#{number}": _mark(method, word) for number, word in enumerate(words, 1)}
-    return _stored(method, marks)
+    return stored_marks(method, marks)
 
 
 def _mark(method: Method, typed: str) -> str:
@@ -106,7 +106,8 @@ def _known_mark(method: Method, word: str) -> str:
     return next((each for each in meant if each in LEVELS[method]), "")
 
 
-def _stored(method: Method, marks: Mapping[str, str]) -> str:
+def stored_marks(method: Method, marks: Mapping[str, str]) -> str:
+    """The choice that holds these marks, each by its option: `#1`."""
     lowest = LEVELS[method][0]
     picks = sorted((pick for pick in marks if marks[pick] != lowest), key=place)
     return "|".join(f"{pick}={marks[pick]}" for pick in picks) or NONE

@@ -6,7 +6,9 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from typing import Any, Final
 
+from bot.blocks import Block, Buttons, Paragraph
 from bot.boundary import Door, Field, Form, Input, Suggestion, parameters
+from bot.daily import MAILED
 from bot.feature import Call
 from bot.moments.zones import rules_of
 from bot.parse.forms import MOST_FIELDS, MOST_TICKS
@@ -18,7 +20,7 @@ from commands.poll.rules.ballots import choices, picks, read_with_reason
 from commands.poll.rules.methods import Method
 from commands.poll.rules.options import BadChoice
 from commands.poll.rules.rankings import tiers_of
-from commands.poll.rules.scores import LEVELS, NONE, marks_of
+from commands.poll.rules.scores import LEVELS, NONE, marks_of, stored_marks
 from commands.poll.rules.slots import is_day, is_unsocial, moment
 from commands.poll.rules.terms import read_rules
 from commands.poll.values import Reasons, Visibility
@@ -61,7 +63,11 @@ def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
     typed, why = by_name["choice"].value, ""
     if typed:
         chosen, why = _typed(poll, typed)  # Never what they voted before.
-    fields = _answers(call, poll, chosen, known.get("place", 1))
+    place = min(known.get("place") or 1, len(poll.options))
+    fields = _answers(call, poll, chosen, place)
+    if _has_pages(call, poll):
+        form = replace(form, carries=(("place", str(place)),))
+        why = why or (poll.place.reason if poll.place else "")
     if poll.options and (candidates := elections.of_poll(call.tx, poll)):
         fields = tuple(_with_statements(field, candidates) for field in fields)
     if "reason" in by_name and poll.visibility != Visibility.SECRET:
@@ -145,7 +151,7 @@ def _reason(poll: Poll, label: Text) -> Field:
 
 def _answers(call: Call[Session], poll: Poll, chosen: str, place: int) -> tuple[Field, ...]:
     method = Method(poll.method)
-    room = MOST_FIELDS - (poll.reasons == Reasons.REQUIRED)
+    room = _room(poll)
     match method.traits.form:
         case methods.Form.OPTIONS:
             offered = _offered(poll)
@@ -154,7 +160,9 @@ def _answers(call: Call[Session], poll: Poll, chosen: str, place: int) -> tuple[
             return tuple(_ranks(poll, chosen, place, room))
         case methods.Form.MARKS if method is Method.AVAILABILITY:
             return _times(poll, chosen, call.reader.zone)
-        case methods.Form.MARKS if len(poll.options) <= room:
+        case methods.Form.MARKS if _has_pages(call, poll):
+            return tuple(_marks_by_answer(poll, chosen))[place - 1 :][:room]
+        case methods.Form.MARKS if method is Method.SCORE or len(poll.options) <= room:
             return tuple(_marks_by_answer(poll, chosen))
         case methods.Form.MARKS:
             return tuple(_answers_by_mark(poll, chosen))
@@ -165,6 +173,33 @@ def _answers(call: Call[Session], poll: Poll, chosen: str, place: int) -> tuple[
             )
             sort = Input.RADIO if len(offered) <= _MOST_RADIO else Input.MENU
             return (Field("choice", Text("Your answer"), sort, True, value=chosen, choices=offered),)
+
+
+def _room(poll: Poll) -> int:
+    """Fields for answers in one window of a chat."""
+    return MOST_FIELDS - (poll.reasons == Reasons.REQUIRED)
+
+
+def _has_pages(call: Call[Session], poll: Poll) -> bool:
+    """Each answer has its menu of points. A page on the web has room for all."""
+    return poll.method == Method.SCORE and len(poll.options) > _room(poll) and call.account.platform != MAILED
+
+
+def with_other_pages(poll: Poll, choice: str, before: str, place: int) -> str:
+    """The points of the window that began at `place`, and those given `before` to all other answers."""
+    here = {f"#{number}" for number in range(place, place + _room(poll))}
+    others = {pick: points for pick, points in marks_of(Method.SCORE, before).items() if pick not in here}
+    every = others | marks_of(Method.SCORE, choice)
+    return stored_marks(Method.SCORE, {pick: str(points) for pick, points in every.items()})
+
+
+def next_page(poll: Poll, place: int) -> tuple[Block, ...]:
+    """Below the answer to a window of points that began at `place`."""
+    following = place + _room(poll)
+    if poll.method != Method.SCORE or not place or following > len(poll.options):
+        return ()
+    go_on = words.vote_button(poll, Text("Next", context="page"), place=str(following))
+    return Paragraph(Text("More answers follow. Those without points count as 0.")), Buttons((go_on,))
 
 
 def _offered(poll: Poll, mark: str = "") -> tuple[Suggestion, ...]:
@@ -205,16 +240,11 @@ def _marks_by_answer(poll: Poll, chosen: str) -> Iterable[Field]:
 
 
 def _answers_by_mark(poll: Poll, chosen: str) -> Iterable[Field]:
-    """A menu of answers for each mark but the lowest: so five fields hold them all."""
+    """For a hum: a menu of answers for each mark but the lowest: so five fields hold them all."""
     method = Method(poll.method)
     ticked = split_list(chosen)
     for level in reversed(LEVELS[method][1:]):
-        if method is not Method.SCORE:
-            label = words.mark(level)
-        elif level == LEVELS[method][-1]:
-            label = Text("{points} points (best)", points=int(level))
-        else:
-            label = Text("{points} points", points=int(level)) if level != "1" else Text("1 point")
+        label = words.mark(level)
         yield replace(_ticks(f"choice {level}", label, _offered(poll, level), ticked), input=Input.SEVERAL)
 
 

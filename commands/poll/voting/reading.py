@@ -30,7 +30,7 @@ def is_current(call: Call[Session], poll: Poll, digest: str) -> bool:
 
 def pinned(form: Form, poll: Poll) -> Form:
     """The window answers what it shows, whatever is edited until it is sent."""
-    return replace(form, carries=(("read", poll.digest),))
+    return replace(form, carries=(*form.carries, ("read", poll.digest)))
 
 
 def what_changed(call: Call[Session], poll: Poll, seq: int, *, counts: bool) -> list[Words]:

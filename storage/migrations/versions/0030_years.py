@@ -28,6 +28,8 @@ def upgrade() -> None:
 
 
 def one_card_for_a_meeting() -> None:
+    op.create_index("ix_decision_challenge", "decision", ["group_id", "challenge_until"])
+    op.create_index("ix_decision_changed", "decision", ["group_id", "changed_at"])
     op.execute("DELETE FROM outbox WHERE kind IN ('meeting soon', 'meeting minutes', 'meeting changed')")
 
 
@@ -60,7 +62,9 @@ def calm_channel() -> None:
     """The pinned card takes the place of several posts, and no timer reminds a channel of a poll."""
     op.drop_column("group", "reminders")
     op.execute("DELETE FROM timer WHERE kind = 'poll remind'")
-    op.execute("DELETE FROM outbox WHERE kind IN ('rota began', 'rota changed', 'daily names')")
+    op.execute(
+        "DELETE FROM outbox WHERE kind IN ('rota began', 'rota changed', 'daily names', 'weekly post')"
+    )
     op.execute(
         "DELETE FROM called WHERE day != (SELECT min(day) FROM called AS same WHERE"
         " same.group_id = called.group_id AND same.person_id = called.person_id)"
