@@ -46,8 +46,8 @@ class Join(Command):
 
 
 class Agree(Command):
-    path = "family agree"
-    also = ("family accept",)
+    path = "family accept"
+    also = ("family agree",)
     about = Text("Agree that a group becomes your part")
     right = Right.COORDINATOR
     example = Text('/family agree "Drafting team"')

@@ -28,6 +28,7 @@ def upgrade() -> None:
 
 
 def one_card_for_a_meeting() -> None:
+    op.create_index("ix_objection_state", "objection", ["group_id", "kind", "state"])
     op.create_index("ix_decision_challenge", "decision", ["group_id", "challenge_until"])
     op.create_index("ix_decision_changed", "decision", ["group_id", "changed_at"])
     op.execute("DELETE FROM outbox WHERE kind IN ('meeting soon', 'meeting minutes', 'meeting changed')")
