@@ -130,6 +130,8 @@ class Breakdown:
 class Table:
     head: tuple[Words, ...]
     rows: tuple[tuple[Words, ...], ...]
+    folds: bool = False
+    """Its cells are sentences. On a narrow page they stand below each other."""
 
 
 @frozen
