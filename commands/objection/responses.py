@@ -43,7 +43,7 @@ def show(call: Call[Session], command: Responses) -> Reply:
     skip = 0 if poll.parts else 1  # Else each row would begin with the same question.
     rows = tuple(views.response(each)[skip:] for each in found[:most])
     if rows and call.is_page:
-        blocks.append(Table((Text("We asked"), Text("You said"), Text("We did"))[skip:], rows))
+        blocks.append(Table((Text("We asked"), Text("You said"), Text("We did"))[skip:], rows, folds=True))
     else:
         blocks += (Paragraph(lines(*row)) for row in rows)
     blocks += views.how_many_hidden(comments.hidden(tx, poll.id))
