@@ -1,7 +1,7 @@
 """Whether people outside can open our links. No invitation leaves before that is known.
 
-It is known once this server has fetched a page of its own by an address of the internet, or a browser on another
-machine has asked at our public address. Some networks allow only the one, some only the other.
+It is known once this server has fetched a page of its own by an address of the internet, or a browser on the
+internet has asked at our public address. Some networks allow only the one, some only the other.
 """
 
 from __future__ import annotations
@@ -9,7 +9,7 @@ from __future__ import annotations
 import asyncio
 import logging
 from contextlib import suppress
-from ipaddress import ip_address, ip_network
+from ipaddress import ip_address
 from typing import Final
 from urllib.parse import urlsplit
 
@@ -83,7 +83,7 @@ class PublicAddress:
         return HttpResponse(200, f"{self._mark} {known}".encode(), headers={"Cache-Control": "no-store"})
 
     def noting(self, answer: Serve) -> Serve:
-        """The same page, which notes a visitor from another machine first."""
+        """The same page, which notes a visitor from the internet first."""
 
         async def noted(arrived: HttpRequest) -> HttpResponse:
             if self._links.unreachable is not None and self.can_work and self._is_from_outside(arrived):
@@ -94,14 +94,9 @@ class PublicAddress:
         return noted
 
     def _is_from_outside(self, arrived: HttpRequest) -> bool:
-        """This machine may know the name alone. Containers see it at an address in the network of their proxy."""
-        if (
-            not arrived.address
-            or arrived.headers.get("host", "").lower() != urlsplit(self._links.url).netloc.lower()
-        ):
-            return False
-        visitor, proxy = ip_address(arrived.address), self._settings.trusted_proxy
-        return not visitor.is_loopback and not (proxy and visitor in ip_network(proxy))
+        """This machine may know the name alone, or the network of its office."""
+        is_our_name = arrived.headers.get("host", "").lower() == urlsplit(self._links.url).netloc.lower()
+        return is_our_name and bool(arrived.address) and ip_address(arrived.address).is_global
 
     async def watch(self, vault: Vault) -> None:
         """Tries until it is known, and remembers that. An outage later holds up no invitation: its link opens again."""

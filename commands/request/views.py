@@ -201,7 +201,14 @@ def shown(reading: Reading, buttons: Sequence[Button], *, is_page: bool) -> tupl
 def entry(reading: Reading) -> Entry:
     request = reading.request
     ended = None if request.is_open else request.changed_at
-    return Entry(request.short, verbatim(sentence(reading.brief)), status(reading), request.since, ended)
+    return Entry(
+        request.short,
+        verbatim(sentence(reading.brief)),
+        status(reading),
+        request.since,
+        ended,
+        kind=Text("Request"),
+    )
 
 
 def confirmation(word: Words, reading: Reading, *buttons: Button, typed: str = "") -> tuple[Block, ...]:

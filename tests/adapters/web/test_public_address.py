@@ -64,7 +64,7 @@ async def test_a_visitor_from_outside_proves_the_address(story_url: str) -> None
     async with opened(story_url, CONVENOR_WEB_URL=OUTSIDE, CONVENOR_TRUSTED_PROXY="127.0.0.1") as site:
         visitor, ana = site.visitor(), await begun(site)
         ours, afar = {"Host": "decisions.invalid"}, {"X-Forwarded-For": "93.184.216.34"}
-        for headers in ({}, ours, afar):
+        for headers in ({}, ours, afar, {**ours, "X-Forwarded-For": "192.168.1.20"}):
             page = await visitor.reads("/start", "GET", **headers)
             assert f"Invitations wait until {OUTSIDE} was opened from outside." in page.said
         assert not (await ana.says("/member import Kaja <kaja@example.org>")).ok

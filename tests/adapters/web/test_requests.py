@@ -66,6 +66,9 @@ async def test_all_three_pages_tell_the_same(site: Site) -> None:
     (told,) = {story(await anybody.reads(f"/{address}/Q-1")) for address in addresses}
     for words in ("From: Council. To: Advisers.", "Advisers answered by a call. Passed.", "Only for a year"):
         assert words in told
+    page = await anybody.reads("/council/Q-1")
+    assert "<title>Q-1 Answer accepted: " in page.text
+    assert "Request Q-1 of" in page.said
     council, team, _ = [await anybody.reads(f"/{address}") for address in addresses]
     assert '<a href="/drafting-team">' in council.text
     assert '<a href="/council">' in team.text
