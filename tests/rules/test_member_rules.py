@@ -183,7 +183,7 @@ def test_a_spreadsheet_quotes_commas() -> None:
     [
         ", government",
         "ana, government, boss",
-        "ana, government, member, Africa, ACME, more",
+        "ana, government, member, Africa, ACME, 2028-12-31, more",
         "a" * 101 + ", government",
         "ana, " + "g" * 101,
         "ana, government, member, " + "r" * 61,

@@ -383,7 +383,7 @@ async def test_a_charter_whose_polls_only_inform_is_changed_by_consent(world: Wo
     await formed(world)
     proposed = await ana.says("/group charter propose roberts-majority")
     assert "Passes if nobody objects." in proposed.post()
-    assert "Binding" in proposed.post()
+    assert "If it passes, it is done at once." in proposed.post()
     assert "Tue 15 Dec" in proposed.post()
     for actor in (ana, ben):  # Half of the group.
         await actor.says("/poll vote P-1 agree")
@@ -397,7 +397,7 @@ async def test_a_review_of_a_charter_takes_the_time_that_the_charter_gives_it(wo
     await formed(world)
     proposed = await ana.says("/group charter propose roberts-majority")
     assert "Tue 29 Dec, 09:00" in proposed.post()
-    assert "Binding" in proposed.post()
+    assert "If it passes, it is done at once." in proposed.post()
 
 
 async def test_a_new_charter_never_reaches_an_open_poll(world: World) -> None:
