@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace
 from html import escape
+from itertools import repeat
 from typing import assert_never
 from urllib.parse import urlencode
 
@@ -273,11 +274,17 @@ class Renderer:
 
     def _table(self, block: Table) -> str:
         head = "".join(f'<th scope="col">{self.say(cell)}</th>' for cell in block.head)
-        rows = "".join(
-            f'<tr><th scope="row">{self.say(first)}</th>{"".join(f"<td>{self.say(cell)}</td>" for cell in others)}</tr>'
-            for first, *others in block.rows
+        tags = (
+            [f'<td data-head="{self.label(cell)}">' for cell in block.head[1:]]
+            if block.folds
+            else repeat("<td>")
         )
-        table = f"<table><thead><tr>{head}</tr></thead><tbody>{rows}</tbody></table>"
+        rows = ""
+        for first, *others in block.rows:
+            cells = "".join(f"{tag}{self.say(cell)}</td>" for tag, cell in zip(tags, others, strict=False))
+            rows += f'<tr><th scope="row">{self.say(first)}</th>{cells}</tr>'
+        opening = '<table class="fold">' if block.folds else "<table>"
+        table = f"{opening}<thead><tr>{head}</tr></thead><tbody>{rows}</tbody></table>"
         label = ", ".join(map(self.label, block.head))
         style = "wide many" if len(block.head) > _FEW else "wide"
         return f'<div class="{style}" role="region" tabindex="0" aria-label="{label}">{table}</div>'

@@ -57,6 +57,7 @@ from bot.parse.word_kinds import (
     takes_text,
     takes_time,
     with_dates_apart,
+    with_named_ids,
 )
 from bot.refusals import Fault
 from bot.text import Code, Text
@@ -89,7 +90,7 @@ def place_words(spec: Spec, words: Sequence[Word], numbered: Collection[str] = (
         words = with_dates_apart(words)
     if "lasts" in spec.by_name and bare(words[-1:]) and re.fullmatch(r"\d\S*\?", words[-1].text):
         words = [*words[:-1], Word(words[-1].text[:-1])]  # `meet thursday 10am?`
-    words = _with_long_texts(words)
+    words = with_named_ids(spec, _with_long_texts(words))
     placed = _place_plain(spec, words, numbered) or _search(spec, words, numbered)
     # `"Who leads?" Ada, Bob closes:friday by noon`: a value with words from both sides may not be meant.
     joints = _joints(words)
