@@ -194,7 +194,7 @@ def _was_there(context: ReportContext[Session], at: datetime) -> bool:
 
 
 def last_year(context: ReportContext[Session]) -> Iterable[Item]:
-    """For the first weekly post of a year, where there is no pinned card. A private group has no page that everybody
+    """For the first *This week* of a year, where there is no pinned card. A private group has no page that everybody
     can open: there each reader gets a link of their own."""
     group, web = context.group, context.registry.web
     year = Period.of_months(day_of(context.at, group.zone), 12, back=1)
