@@ -196,7 +196,7 @@ def with_other_pages(poll: Poll, choice: str, before: str, place: int) -> str:
 def next_page(poll: Poll, place: int) -> tuple[Block, ...]:
     """Below the answer to a window of points that began at `place`."""
     following = place + _room(poll)
-    if poll.method != Method.SCORE or not place or following > len(poll.options):
+    if poll.method != Method.SCORE or following > len(poll.options):
         return ()
     go_on = words.vote_button(poll, Text("Next", context="page"), place=str(following))
     return Paragraph(Text("More answers follow. Those without points count as 0.")), Buttons((go_on,))
