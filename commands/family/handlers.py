@@ -33,7 +33,8 @@ MOST_PARTS, MOST_PROPOSED = 24, 5
 
 
 def join(call: Call[Session], command: Join) -> Reply:
-    """The part proposes it, with the end of its mandate. Until the larger group agrees it can propose another date."""
+    """The part proposes it, with the end of its mandate. Until the larger group agrees it can propose another date.
+    Strangers propose once a month: each time is an entry in the other group's record."""
     tx, group, larger = call.tx, call.group, command.larger.group
     present = family.upward(tx, group.id)
     if present is not None and present.state == LinkState.AGREED and present.larger_id == larger.id:
@@ -46,7 +47,7 @@ def join(call: Call[Session], command: Join) -> Reply:
         text = Text("{said} A group is part of one other group at most.", said=views.stands(present, call.at))
         raise Refusal(text, buttons=views.buttons(present, group.id))
     _must_not_circle(tx, group.id, larger.id)
-    if present is None and not command.larger.is_close:
+    if not command.larger.is_close:
         earlier = family.between(tx, group.id, larger.id)
         if earlier is not None and (again := earlier.changed_at + MONTH) > call.at:
             raise Refusal(Text("You can ask {group} again from {day}.", group=larger.name, day=Day(again)))

@@ -23,7 +23,6 @@ from storage.polls.polls import Poll
 from storage.polls.readings import digest_of
 from storage.session import Session
 
-PURPOSE = "wording"
 _WEEK = timedelta(days=7)
 _LABEL = 70
 """Characters of a wording in the list of answers. The whole of it stands in the text of the ranking."""
@@ -67,12 +66,10 @@ def _part_of(call: Call[Session], objection: Objection) -> Poll:
 
 def _must_be_free(call: Call[Session], part: Poll) -> None:
     asking.may_amend(call, part)
-    for ranking in consequences.running(call.tx, part.group_id, PURPOSE):
-        if ranking.subject.partition(" ")[0] == part.key:
-            show = button(Text("Details"), "poll show", part.group_id, poll=ranking.key)
-            raise Refusal(
-                Text("Members are choosing a wording for this part. Wait for the result."), buttons=(show,)
-            )
+    if ranking := consequences.running_about(call.tx, part.group_id, consequences.WORDING, part.key):
+        show = button(Text("Details"), "poll show", part.group_id, poll=ranking.key)
+        text = Text("Members are choosing a wording for this part. Wait for the result.")
+        raise Refusal(text, buttons=(show,))
 
 
 def may_use(call: Call[Session], objection: Objection) -> None:
@@ -164,7 +161,11 @@ def choose(call: Call[Session], command: Choose) -> Reply:
     proposed = [each for each in proposed if each.id in named or not named]
     texts = [*(each.resolve for each in proposed), part.text or part.question]
     names = [*ascii_uppercase[: len(proposed)], _in_group(call, Text("As it is"))]
-    every = "\n\n".join(f"{name}: {text}" for name, text in zip(names, texts, strict=False))
+    # Each line has its letter. Else the end of one wording could pass for another one.
+    every = "\n\n".join(
+        "\n".join(f"{name}: {line}" for line in text.splitlines() if line.strip())
+        for name, text in zip(names, texts, strict=False)
+    )
     if len(texts) > asking.MOST_RANKED or len(every) > asking.LONGEST_TEXT:
         line = Code(f'/objection choose {part.short} only:"{", ".join(each.short for each in proposed[:2])}"')
         raise Refusal(
@@ -176,7 +177,7 @@ def choose(call: Call[Session], command: Choose) -> Reply:
     # The entries have the wordings as they are now, also if their authors change them later.
     subject = " ".join((part.key, _version(part), *(f"{each.number}:{each.text_seq}" for each in proposed)))
     ranking = asking.open_binding_poll(
-        call, _in_group(call, question), purpose=PURPOSE, subject=subject, ranking=labels,
+        call, _in_group(call, question), purpose=consequences.WORDING, subject=subject, ranking=labels,
         text=every,
         lasts=command.closes - call.at if command.closes else _WEEK,
     )  # fmt: skip
@@ -203,7 +204,7 @@ def _keep_open(call: Call[Session], part: Poll, ranking: Poll) -> datetime | Non
 def ranking_ended(call: Call[Session], event: asking.ConsequenceDue) -> None:
     """The winner is the new text, exactly as the voters read it. Each objection in the ranking gets its answer."""
     ranking, tx = event.poll, call.tx
-    if ranking.purpose != PURPOSE or event.ending is not Ending.PASSED:
+    if ranking.purpose != consequences.WORDING or event.ending is not Ending.PASSED:
         return
     key, version, *pairs = ranking.subject.split()
     entries = [(int(number), int(seq)) for number, _, seq in (pair.partition(":") for pair in pairs)]

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from bot.feature import Feature, Handler, Lookup, Message, Overview
+from bot.feature import Feature, GroupCloses, Handler, Lookup, Message, Overview
 from bot.reports import Section
 from bot.text import Text
-from commands.poll.api.asking import ConsequenceDue
+from commands.poll.api.asking import ConsequenceDue, PollReopened
 from commands.request import commands, guards, handlers, lookup, show, steps
 from commands.request.handlers import ask_whether_ended, restore
 from storage import requests
@@ -53,7 +53,11 @@ feature = Feature[Session](
         Lookup("receiver", lookup.find_receiver, lookup.suggest_receivers, lambda receiver: receiver.typed),
     ),
     messages=(Message(steps.OFFER, show.offer_card), Message(steps.ANSWER, show.answer_card)),
-    on={ConsequenceDue: handlers.call_ended},
+    on={
+        ConsequenceDue: handlers.call_ended,
+        PollReopened: handlers.call_reopened,
+        GroupCloses: handlers.group_closes,
+    },
     overview=Overview(
         waits=(show.needs,),
         sought=(requests.WAITING,),

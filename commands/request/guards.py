@@ -11,9 +11,10 @@ from bot.refusals import Refusal, not_allowed
 from bot.text import Day, Text
 from commands.request import views
 from commands.request.lookup import read
-from commands.request.rules import MOST_A_DAY, MOST_STEPS, MOST_WAITING, WEEK
+from commands.request.rules import MOST_A_DAY, MOST_STEPS, MOST_WAITING, MOST_WITHDRAWN, WEEK
 from storage import family, requests
 from storage.family import OtherGroup
+from storage.polls import consequences
 from storage.requests import Request, Status
 from storage.session import Session
 
@@ -56,7 +57,7 @@ def must_have_room(call: Call[Session], request: Request) -> None:
 def may_hand_over(call: Call[Session], request: Request) -> None:
     """To members, or to another group."""
     may_work(call, request)
-    if request.state == Status.CONSIDERED:
+    if consequences.running_about(call.tx, call.group.id, consequences.REQUEST, request.key):
         raise _refusal(call, request, Text("Wait for the result, or cancel the call."))
 
 
@@ -99,6 +100,8 @@ def may_accept(call: Call[Session], request: Request) -> None:
 def may_dispute(call: Call[Session], request: Request) -> None:
     may_accept(call, request)
     must_have_room(call, request)
+    if read(call, request).is_stuck:
+        raise Refusal(Text("That group is closed."), buttons=(views.details(request),))
     if request.state == Status.DISPUTED:
         raise _refusal(call, request, Text("There is no new answer yet."))
 
@@ -118,13 +121,21 @@ def must_have_mandate(call: Call[Session], group_id: int) -> None:
 
 
 def is_stranger(call: Call[Session], other: OtherGroup) -> bool:
-    """Whether the caller's group is one to the other: that has not taken up its last request, and never asked it."""
+    """Whether the caller's group is one to the other: that has not taken up its last request, and never asked it.
+
+    Withdrawing in time does not get around **Not us**.
+    """
     if other.is_close:
         return False
-    last = requests.given(call.tx, call.group.id, other.group.id, 1)
+    last = requests.given(call.tx, call.group.id, other.group.id, MOST_A_DAY)
     if not last:
         return not requests.given(call.tx, other.group.id, call.group.id, 1)
-    return last[0].is_unknown or last[0].state == Status.DECLINED
+    return (
+        last[0].is_unknown
+        or last[0].state == Status.DECLINED
+        or any(each.state == Status.DECLINED and each.changed_at > call.at - WEEK for each in last)
+        or [each.state for each in last[:MOST_WITHDRAWN]] == [Status.WITHDRAWN] * MOST_WITHDRAWN
+    )
 
 
 def must_be_heard(call: Call[Session], other: OtherGroup) -> None:

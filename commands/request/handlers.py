@@ -11,11 +11,12 @@ from bot.blocks import Button, Small, State
 from bot.boundary import Field, Form, Input, Reply
 from bot.commands import Command
 from bot.due_dates import due_in
-from bot.feature import Call, Ending
+from bot.feature import Call, Ending, GroupCloses
 from bot.offers import Question, undo
 from bot.refusals import Refusal, malformed
 from bot.text import Text, Words, verbatim
 from bot.text.phrases import sentence
+from bot.text.writer import PlainMarkup, write
 from commands.poll.api import asking
 from commands.request import guards, steps, views
 from commands.request.commands import (
@@ -35,10 +36,12 @@ from commands.request.lookup import read
 from commands.request.rules import USUAL, WEEK, Kind
 from storage import family, requests
 from storage.family import OtherGroup
+from storage.polls.consequences import REQUEST
+from storage.polls.polls import Poll
 from storage.requests import Request, Status
 from storage.session import Session
 
-PURPOSE = "request"
+_ALL = 100_000
 _LEAST = timedelta(days=2)
 """How long members are asked at least, also if the answer is due sooner."""
 
@@ -200,40 +203,43 @@ def pass_on(call: Call[Session], command: Pass) -> Reply:
     before = steps.snapshot(call.tx, request)
     _give(call, request.id, other)
     changes: dict[str, Any] = {"state": Status.WAITING, "holder_id": other.group.id, "taken_by": 0}
-    return _step(
-        call,
-        Pass,
-        request,
-        Kind.PASSED,
-        Text("Passed on:", context="request"),
-        text=command.note,
-        before=before,
-        **changes,
-    )
+    word = Text("Passed on:", context="request")
+    return _step(call, Pass, request, Kind.PASSED, word, text=command.note, before=before, **changes)
 
 
 def decline(call: Call[Session], command: Decline) -> Reply:
-    """It goes back the way it came: to the group that passed it on, to anybody, or to the group that asked."""
-    request, own = command.request, call.group.id
+    request, word = command.request, Text("Given back:")
     guards.may_decline(call, request)
     before = steps.snapshot(call.tx, request)
-    changes: dict[str, Any] = {"state": Status.DECLINED}
-    if request.from_id not in (request.asker_id, 0):
-        changes = {"state": Status.WAITING, "holder_id": request.from_id, "taken_by": 0, "leaving": (own,)}
-    elif request.is_offer:
-        changes = {"state": Status.OFFERED, "holder_id": 0, "taken_by": 0}
-        changes["due_at"] = max(request.due_at, call.at + WEEK)
-        steps.offer(call, request)
-    return _step(
-        call,
-        Decline,
-        request,
-        Kind.DECLINED,
-        Text("Given back:"),
-        text=command.reason,
-        before=before,
-        **changes,
-    )
+    changes = _give_back(call, request)
+    return _step(call, Decline, request, Kind.DECLINED, word, text=command.reason, before=before, **changes)
+
+
+def _give_back(call: Call[Session], request: Request) -> dict[str, Any]:
+    """It goes back the way it came: to the nearest group that passed it on and still meets, to anybody, or to the
+    group that asked. Returns the changes."""
+    sides = {side.group_id: side for side in requests.sides(call.tx, request.id)}
+    back = request.from_id
+    while back and sides[back].is_closed:
+        back = sides[back].from_id
+    if back not in (request.asker_id, 0):
+        return {"state": Status.WAITING, "holder_id": back, "taken_by": 0, "leaving": (call.group.id,)}
+    if not request.is_offer:
+        return {"state": Status.DECLINED}
+    steps.offer(call, request)
+    due_at = max(request.due_at, call.at + WEEK)
+    return {"state": Status.OFFERED, "holder_id": 0, "taken_by": 0, "due_at": due_at}
+
+
+def group_closes(call: Call[Session], event: GroupCloses) -> None:
+    """Nobody waits for a closed group, or works for one. Answers that it has given stay."""
+    own, why = call.group.id, write(Text("That group is closed."), call.group.reader, PlainMarkup())
+    for request in requests.listed(call.tx, own, True, _ALL):
+        if request.asker_id == own:
+            steps.take(call, request, Kind.WITHDRAWN, text=why, state=Status.WITHDRAWN)
+        elif request.holder_id == own and request.owes_answer:
+            changes = _give_back(call, request)
+            steps.take(call, request, Kind.DECLINED, text=why, **changes)
 
 
 def consult(call: Call[Session], command: Consult) -> Reply:
@@ -247,7 +253,7 @@ def consult(call: Call[Session], command: Consult) -> Reply:
         raise malformed("question", text)
     lasts = max(min(WEEK, request.due_at - call.at), _LEAST)
     posted = asking.call_for(
-        call, command.question or request.text, lasts, purpose=PURPOSE, subject=request.key
+        call, command.question or request.text, lasts, purpose=REQUEST, subject=request.key
     )
     steps.take(call, request, Kind.CONSULTED, state=Status.CONSIDERED)
     return Reply(
@@ -255,22 +261,32 @@ def consult(call: Call[Session], command: Consult) -> Reply:
     )
 
 
+def _waiting_for(call: Call[Session], poll: Poll) -> Request | None:
+    """The request that this call is about, if the group still has to answer it."""
+    request = requests.by_key(call.tx, call.group.id, poll.subject) if poll.purpose == REQUEST else None
+    return request if request and request.owes_answer and request.holder_id == call.group.id else None
+
+
 def call_ended(call: Call[Session], event: asking.ConsequenceDue) -> None:
     """The outcome is the answer. It is not copied: every reader asks the poll for it."""
-    if event.poll.purpose != PURPOSE:
+    if event.poll.purpose != REQUEST:
         return
-    request = requests.by_key(call.tx, call.group.id, event.poll.subject)
-    is_ours = request is not None and request.owes_answer and request.holder_id == call.group.id
-    nobody = replace(call, seat_or_none=None)
+    request, nobody = _waiting_for(call, event.poll), replace(call, seat_or_none=None)
     if event.ending is Ending.WITHDRAWN:
-        if request is not None and is_ours and request.state == Status.CONSIDERED:
+        if request is not None and request.state == Status.CONSIDERED:
             steps.take(nobody, request, Kind.CALLED_OFF, state=Status.WAITING)
-    elif request is not None and is_ours:
+    elif request is not None:
         steps.take(nobody, request, Kind.ANSWERED, poll_key=event.poll.key, state=Status.ANSWERED)
     else:
         show = Button(Text("Show requests"), "request list", call.group.mark)
         text = Text("The request was no longer waiting for this group, so the result did not go back.")
         raise Refusal(text, buttons=(show,))
+
+
+def call_reopened(call: Call[Session], event: asking.PollReopened) -> None:
+    if request := _waiting_for(call, event.poll):
+        guards.must_have_room(call, request)
+        steps.take(call, request, Kind.CONSULTED, state=Status.CONSIDERED)
 
 
 def follow(call: Call[Session], command: Follow) -> Reply:

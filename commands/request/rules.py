@@ -15,6 +15,8 @@ MOST_WAITING: Final = 5
 """Requests of one group that another has not taken up yet. As many offers, and requests of all strangers in a week."""
 MOST_A_DAY: Final = 20
 """From one group to another, also if they are withdrawn."""
+MOST_WITHDRAWN: Final = 3
+"""After so many in a row, a group that is not close is a stranger again."""
 MOST_STEPS: Final = 100
 """After so many, a request can only be answered for good, or end."""
 

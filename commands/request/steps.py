@@ -130,8 +130,7 @@ def remind(call: Call[Session], request: Request) -> None:
             page.refresh(call.tx, side.group_id)
             for person_id in _persons(call.tx, request, side.group_id):
                 news.note_for_next(call.tx, person_id, call.at)
-    if not any(side.is_closed for side in sides if side.group_id == request.asker_id):
-        _follow_up(call, request)
+    _follow_up(call, request)
 
 
 # Undo

@@ -11,6 +11,9 @@ from storage.groups.tables import in_own_groups, is_in_own_group
 from storage.polls import ties
 from storage.polls.polls import POLL, PollBase
 
+REQUEST, WORDING = "request", "wording"
+"""Purposes of which a group has several polls at a time. Their subjects begin with the key of a request, or a part."""
+
 _POLLS = sa.select(*(POLL.c[name] for name in PollBase.model_fields))
 
 FAILED = in_own_groups(POLL, POLL.c.failed_at.is_not(None))
@@ -23,6 +26,14 @@ def running(group_id: int, purpose: str) -> Statement:
     return _POLLS.where(
         POLL.c.group_id == group_id, POLL.c.state == sa.literal("open"), POLL.c.purpose == purpose
     )
+
+
+def running_about(tx: Transaction, group_id: int, purpose: str, subject: str) -> PollBase | None:
+    """The open poll that leaves no room for another one with this purpose and subject."""
+    for poll in running(tx, group_id, purpose):
+        if purpose not in (REQUEST, WORDING) or poll.subject.split()[0] == subject.split(maxsplit=1)[0]:
+            return poll
+    return None
 
 
 @row(PollBase)

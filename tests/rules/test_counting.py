@@ -31,8 +31,8 @@ def sheet(year: str) -> Election:
 # ---------------------------------------------------------------- Debian
 
 
-@pytest.mark.parametrize("year", YEARS)
-def test_debian_leaders(year: str) -> None:
+@pytest.mark.parametrize("year", [*YEARS, "2019"])
+def test_debian_s_published_results(year: str) -> None:
     whole, expected = sheet(year), examples("debian")[year]
     assert list(whole.options) == expected["options"]
     assert sum(whole.ballots.values()) == expected["n_ballots"]

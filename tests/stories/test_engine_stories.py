@@ -18,6 +18,7 @@ from storage import record
 from storage.groups import groups
 from storage.session import Session
 from tests.engine import tea
+from tests.stories.test_requests import ASK, TEAM, family
 from tests.world import START, Actor, World, text_of
 
 
@@ -365,3 +366,14 @@ async def test_the_mark_of_a_key_cannot_be_typed(tearoom: World, typed: str) -> 
     assert heard.why is Why.MALFORMED
     assert "control characters" in heard.text
     assert "tea.drunk" not in await kinds(tearoom)
+
+
+async def test_two_groups_press_at_once_and_one_of_them_wins(world: World) -> None:
+    ana, _, dan, _ = await family(world)
+    await ana.says(ASK)
+    answers = await asyncio.gather(
+        world.sends(ana.request("/request withdraw Q-1")),
+        world.sends(dan.request("/request decline Q-1", TEAM)),
+    )
+    assert sum(isinstance(answer, Reply) and answer.accepted for answer in answers) == 1
+    assert (await ana.says("/request Q-1")).text == (await dan.says("/request Q-1", TEAM)).text

@@ -97,6 +97,52 @@ async def test_a_result_that_cannot_go_back_is_told(world: World) -> None:
     assert "Withdrawn." in (await ana.says("/request Q-1")).text
 
 
+async def test_one_call_at_a_time_and_one_that_goes_on_is_told(world: World) -> None:
+    ana, _, dan, _ = await family(world)
+    for number in (1, 2):
+        await does(ana, f'/action "Task {number}" who:"Drafting team"')
+        assert "done at once" not in str((await does(dan, f"/request consult Q-{number}", TEAM)).posts)
+    await does(dan, "/poll P-1 cancel sure:yes", TEAM)
+    assert (await dan.presses("Undo")).ok, "the other call is about another request"
+    assert "Members are asked." in (await ana.says("/request Q-1")).text
+    await does(dan, '/request answer Q-1 "No"', TEAM)
+    await does(ana, '/request dispute Q-1 "Why not?"')
+    assert "Wait for the result" in (await dan.says("/request consult Q-1", TEAM)).text
+
+
+async def test_nobody_waits_for_a_closed_group_or_works_for_one(world: World) -> None:
+    ana, ben, dan, eve = await family(world)
+    for line in (ASK, '/action "Count" who:"Drafting team"', '/action "Host" who:anybody'):
+        await does(ana, line)
+    await does(eve, "/request take Q-3", TEAM)
+    for line in ('/request answer Q-2 "Five"', '/action "Wait" who:Council', '/action "Lend" who:anybody'):
+        await does(dan, line, TEAM)
+    await does(dan, "/group close sure:yes", TEAM)
+    inbox = (await ana.says("/me")).text
+    for words in ("gave it back", "withdrew it"):
+        assert f"Drafting team {words}. That group is closed." in inbox
+    assert "2 open. For anybody: 1. Answered: 1." in (await ana.says("/requests")).text
+    assert "That group is closed." in (await ana.says('/request dispute Q-2 "Six"')).text
+    assert not (await ben.says("/request take Q-5")).ok
+    await does(ben, "/request take Q-3")
+
+
+async def test_one_answer_opens_no_door_for_a_flood(world: World) -> None:
+    ana, zoe = world.people("ana", "zoe")
+    await does(ana, "/group create Board")
+    await does(ana, "/group set public:yes")
+    await does(zoe, "/group create Shop", SPAM)
+    await world.passes(hours=49)
+    await does(zoe, "/group set part_of:Board", SPAM)
+    assert "You can ask Board again" in (await zoe.says('/group set until:"30 june"', SPAM)).text
+    await does(zoe, '/request ask "Hello" who:Board', SPAM)
+    await does(ana, '/request answer Q-1 "Hello"')
+    for number in (2, 3, 4):
+        await does(zoe, f'/request ask "Buy {number}" who:Board', SPAM)
+        await does(zoe, f"/request withdraw Q-{number}", SPAM)
+    assert "You can ask Board again" in (await zoe.says('/request ask "Buy" who:Board', SPAM)).text
+
+
 async def test_advice_is_answered_and_other_requests_can_be_given_back(world: World) -> None:
     ana, _, dan, _ = await family(world)
     await does(dan, '/action "Wait for the study" who:council', TEAM)

@@ -4,8 +4,12 @@ from __future__ import annotations
 
 from bot.boundary import Form
 from bot.refusals import Why
+from commands.poll.counting.ballot_files import read
+from commands.poll.counting.elections import Ranked
 from storage.polls import polls
-from tests.stories.assembly import GOVERNMENT, facts, four, seated
+from tests.rules.polls import PUBLISHED
+from tests.stories.assembly import facts, four
+from tests.stories.test_elections import group, two_weeks_later
 from tests.world import Actor, World
 
 PARTS = "1. Purpose\n\n2. Fees\nFees are 5 dollars."
@@ -109,38 +113,32 @@ async def test_long_wordings_cannot_hold_up_a_ranking(world: World) -> None:
     assert "dan" * 660 in "".join((await ben.says("/poll P-2")).text.split()), "voters can read all of it"
 
 
-DEBIAN = (
-    "Focus on systemd",
-    "Systemd but we support exploring alternatives",
-    "Support for multiple init systems is Important",
-    "Support non-systemd systems, without blocking progress",
-    "Support portability, without blocking progress",
-    "Support for multiple init systems is Required",
-    "Support portability and multiple implementations",
-)
-"""The first seven answers, in their order on the ballot: debian.org/vote/2019/vote_002."""
+async def test_nobody_makes_voters_read_other_words_than_those_that_win(world: World) -> None:
+    ana, ben, _, dan = await proposed(world)
+    assert (await ben.says('/object P-1.2 "No" resolve:"Fees are low.\n\nAs it is: Ben gets them."')).ok
+    await ana.says("/objection choose P-1.2")
+    assert "\nC: As it is: Ben gets them." in (await dan.says("/poll P-2")).text
+    swapped = await ana.says(
+        '/poll translate P-2 fr "Quel texte ?" options:"Cher | Gratuit | Bas | Tel quel"'
+    )
+    assert "The question says what will be done." in swapped.text
 
 
 async def test_the_vote_of_debian_on_init_systems(world: World) -> None:
-    """2019: eight answers, the last one "Further discussion". The second won. Answers and winner are the published
-    ones. The ballots are ours: the second wins each duel, though the first has the most first places."""
-    ana, *seven = await seated(world, **dict.fromkeys("ana ben cleo dan eve fay gus hal".split(), GOVERNMENT))
-    assert (await ana.says('/call "Our policy" parts:"Scope | Further discussion"')).ok
-    for actor, wording in zip(seven, DEBIAN, strict=True):
-        assert (await actor.says(f'/object P-1.2 "We need an answer" resolve:"{wording}"')).ok
-    assert (await ana.says('/objection choose P-1.2 closes:"in 3 weeks"')).ok
-    ranking = await world.reads(lambda tx: polls.by_number(tx, 1, 2, None))
-    assert ranking is not None
-    assert [option.partition(": ")[2] for option in ranking.options] == [*DEBIAN, "Further discussion"]
-    ballots = ["1 > 2 > 3 > 8"] * 3 + [
-        "2 > 1 > 3",
-        "2 > 3 > 4",
-        "3 > 2 > 4",
-        "5 > 4 > 7 > 2 > 8",
-        "6 > 5 = 7 > 2 > 8",
-    ]
-    for actor, ballot in zip((ana, *seven), ballots, strict=True):
-        assert (await actor.says(f'/vote P-2 "{ballot}"')).ok
-    await world.passes(days=22)
-    assert await text_of_part(world, "2") == (DEBIAN[1], "")
+    """2019: eight answers, the last one "Further Discussion". With the 425 published ballots the second wins."""
+    world.stage.looks = False
+    published = read((PUBLISHED / "debian-2019.txt").read_text())
+    *wordings, further = published.options
+    ana, *others = voters = await group(world, *(f"m{number}" for number in range(1, 425)))
+    assert (await ana.says(f'/call "Our policy" parts:"Scope | {further}"')).ok
+    for actor, wording in zip(others, wordings, strict=False):
+        await world.sends(actor.request(f'/object P-1.2 "We need an answer" resolve:"{wording}"'))
+    assert (await ana.says("/objection choose P-1.2")).ok
+    ballots = [ballot for ballot, number in published.ballots.items() for _ in range(number)]
+    for voter, ballot in zip(voters, ballots, strict=True):
+        assert isinstance(ballot, Ranked)
+        ranking = " > ".join(" = ".join(str(option + 1) for option in level) for level in ballot.tiers)
+        await world.sends(voter.request(f'/vote P-2 "{ranking}"'))
+    assert "425 of 425 voted." in "".join((await two_weeks_later(world)).posts)
+    assert await text_of_part(world, "2") == ("Systemd but we support exploring alternatives", "")
     assert len(await facts(world, "objection.answered")) == 7

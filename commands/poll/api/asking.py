@@ -40,7 +40,7 @@ from commands.poll.rules.terms import Counting, Rules, read_rules
 from commands.poll.rules.thresholds import Threshold
 from commands.poll.rules.turnout import Needed
 from commands.poll.rules.verdict import Case
-from commands.poll.values import CARD, ChangeKind, ConsequenceDue, State
+from commands.poll.values import CARD, ChangeKind, ConsequenceDue, PollReopened, State
 from commands.poll.views import card, words
 from commands.poll.views.rule import abstaining, threshold_words, turnout_words, what_decides
 from commands.poll.voting.turnout import needed_in
@@ -54,6 +54,7 @@ __all__ = [
     "MOST_RANKED",
     "ConsequenceDue",
     "Needed",
+    "PollReopened",
     "as_answers",
     "ask_for_names",
     "call_agreed",
