@@ -116,13 +116,7 @@ def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
     zone = (
         ()
         if own_zone(call.person, call.request.known)
-        else (
-            replace(
-                fields["zone"],
-                required=True,
-                hint=Text("Deadlines follow its clock.") if is_on_web(call) else None,
-            ),
-        )
+        else (replace(fields["zone"], required=True, hint=None),)
     )
     typed = call.request.given.get("turnout", "")
     asked = (
