@@ -10,7 +10,7 @@ import io
 import re
 from collections.abc import Callable, Sequence
 from contextlib import suppress
-from itertools import takewhile, zip_longest
+from itertools import takewhile
 from typing import Final
 
 from bot.addresses import mail_address
@@ -53,6 +53,7 @@ _COLUMN: Final = {word: column for column, words in _HEADINGS.items() for word i
 _OPENSLIDES: Final = {"admin": "coordinator", "staff": "facilitator", "default": "observer"}
 """Its usual groups. All others, such as its delegates, are members."""
 _LOOMIO: Final = re.compile(r"(?i)group(?:.id)?.user(?:.id)?.user.name.user.email")
+_PASSWORDS: Final = re.compile(r"(?i)(?:default|initial).password")
 _NO: Final = ("0", "false", "no")
 _YES: Final = ("1", "true", "yes")
 _MAIL: Final = re.compile(r"<?(?:mailto:)?([^\s<>()\[\],;:\"@]+@[^\s<>()\[\],;:\"@]+)>?")
@@ -98,13 +99,16 @@ class PastedList:
 
     def without_passwords(self) -> str:
         """The list as it may be kept. OpenSlides exports first passwords."""
-        if "password" not in self._columns:
-            return self._pasted
+        if "password" not in self._columns or not self.lines:
+            # A table that has lost its lines or its heading cannot be taken apart.
+            return "" if "password" in self._columns or _PASSWORDS.search(self._pasted) else self._pasted
+        at = self._columns.index("password")
         kept = io.StringIO()
         writer = csv.writer(kept, delimiter=self._separator, lineterminator="\n")
         for _, line in self.lines:
-            fields = zip_longest(self._columns, _fields(line, self._separator), fillvalue="")
-            writer.writerow("" if column == "password" else value for column, value in fields)
+            fields = _fields(line[:_LONGEST_TO], self._separator)
+            moved = max(0, len(fields) - len(self._columns))  # By a separator too many.
+            writer.writerow("" if at <= place <= at + moved else value for place, value in enumerate(fields))
         return f"{self._heading}\n{kept.getvalue()}"
 
     def people(self, line: str, is_stakeholder: IsStakeholder = lambda name: False) -> list[ListedPerson]:
@@ -275,6 +279,11 @@ def _role(typed: str) -> Role:
             return ROLE_WORDS.get(each) or Role(each)
     roles = listing(*map(role_words, Role))
     raise Refusal(Text("There is no role “{role}”, only {roles}.", role=typed, roles=roles))
+
+
+def without_passwords(pasted: str) -> str:
+    """For `Lines.stored`."""
+    return PastedList(pasted).without_passwords()
 
 
 def stakeholders_in(pasted: str) -> list[str]:

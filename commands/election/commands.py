@@ -95,7 +95,7 @@ class Stand(Command):
         Lines(
             about=Text("a few sentences for the voters"),
             label=Text("Why do you stand?"),
-            hint=Text("Members read this. Your name stays in the record of this election."),
+            hint=Text("Members read this."),
             most=STATEMENT,
         ),
     ]

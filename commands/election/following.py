@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 
 from bot.boundary import Reply
 from bot.commands import Need
@@ -25,14 +25,18 @@ def _vacancy(tx: Session, election: Election) -> tuple[Candidate, Candidate] | N
     """Who left a place, and who is next. Who has only left the channel may come back, and keeps theirs."""
     everybody = elections.candidates(tx, election.id)
     left = (each for each in everybody if each.has_place and not _holds(tx, election, each))
-    waiting = (
+    leaver, follower = next(left, None), next(_waiting(election, everybody), None)
+    return (leaver, follower) if leaver and follower else None
+
+
+def _waiting(election: Election, everybody: Iterable[Candidate]) -> Iterator[Candidate]:
+    """Who could follow, the next one first. Of equals, that is who stood first."""
+    return (
         each
         for each in sorted(everybody, key=lambda each: (each.stage != Stage.ASKED, each.rank))
         if each.rank and each.stage in (Stage.STANDS, Stage.ASKED) and each.role
         if Role(each.role).rank < election.gives.rank
     )
-    leaver, follower = next(left, None), next(waiting, None)
-    return (leaver, follower) if leaver and follower else None
 
 
 def _holds(tx: Session, election: Election, candidate: Candidate) -> bool:
@@ -80,6 +84,7 @@ def follow(call: Call[Session], command: Follow) -> Reply:
             _tell_coordinators(call)
             return Reply.of(Text("Thank you. You do not take this place."))
         case Step.ACCEPT:
+            results.must_have_room(call, election, [follower.participant])
             results.give_place(call, poll, election, follower, "election.followed")
             elections.change(tx, leaver, has_place=False)
             elections.change(tx, follower, stage=Stage.FOLLOWED.value, has_place=True)
@@ -119,4 +124,6 @@ def needs(call: Call[Session]) -> Iterable[Need]:
         if follower.stage == Stage.ASKED and follower.participant == seat.number:
             yield views.asked_to_follow(poll, election, elsewhere)
         elif follower.stage != Stage.ASKED and seat.coordinates:
-            yield views.next_in_vote(poll, leaver, follower, elsewhere)
+            waiting = _waiting(election, elections.candidates(tx, election.id))
+            equals = [each.name for each in waiting if each.rank == follower.rank]
+            yield views.next_in_vote(poll, leaver, follower, equals, elsewhere)

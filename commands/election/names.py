@@ -28,7 +28,10 @@ from storage.session import Session
 
 USUAL = timedelta(days=14)
 """For so long people can stand, as at OpenSSF."""
-AGAIN = timedelta(days=7)
+WEEK = timedelta(days=7)
+"""So long at least where a coordinator's term can end, as at CNCF. And so long when it is asked again."""
+LEEWAY = timedelta(days=1)
+"""The same day of next week is a week, at any hour."""
 STOOD = Budget(
     member=20,
     new=10,
@@ -69,7 +72,7 @@ def again(call: Call[Session], command: Again) -> Reply:
         last_poll(tx, poll.subject),
     )
     election = elections.by_key(tx, poll.subject).model_copy(update={"key": call.key()})
-    reply = _begin(call, election, first.question, call.at + AGAIN)
+    reply = _begin(call, election, first.question, call.at + WEEK)
     polls.change(tx, last.id, failed_at=None)  # It is dealt with.
     return reply
 
@@ -89,6 +92,10 @@ def _begin(call: Call[Session], election: Election, question: str, closes: datet
     if election.until <= (result_at := closes + (closes - call.at)):
         text = Text("The vote ends {closes}. The term has to end later.", closes=At(result_at))
         raise malformed("until", text)
+    can_lose = (seat for seat in seats.with_term(tx, group.id) if terms.is_protected(call, seat))
+    if election.gives is Role.COORDINATOR and closes < call.at + WEEK - LEEWAY and any(can_lose):
+        text = Text("This election can end the term of a coordinator. Give people a week to stand.")
+        raise malformed("closes", text)
     for other in elections.current(tx, group.id, call.at):
         last = last_poll(tx, other.key)
         if other.role == election.role and (last.ended_at is None or consequences.waits_for_draw(tx, last)):

@@ -14,10 +14,10 @@ from commands.election import names, views
 from commands.poll.api import asking
 from storage import news, notices, record
 from storage.db.normalize import likeness
-from storage.groups import seats, terms
+from storage.groups import places, seats, terms
 from storage.groups.seats import MemberSeat
 from storage.groups.terms import Position
-from storage.polls import elections
+from storage.polls import about_people, elections
 from storage.polls.elections import Candidate, Election, Stage
 from storage.polls.polls import PollBase
 from storage.session import Session
@@ -46,8 +46,10 @@ def _open_vote(call: Call[Session], asked: PollBase, election: Election) -> None
     held = {seat.number: seat for seat in seats.sitting(tx, election.group_id)}
     people, lasts = [held[each.participant] for each in standing], asked.closes_at - asked.opens_at
     is_ranked = len(people) > election.places
-    question = views.question([seat.name for seat in people], election)
+    question = views.question([about_people.numbered(seat.number) for seat in people], election)
+    going = names.ending(tx, election, call.at + lasts) if election.gives is Role.COORDINATOR else ()
     try:
+        about_people.must_have_settled(tx, election.group_id, [seat.number for seat in going], call.at)
         asking.open_binding_poll(
             call,
             asked.question if is_ranked else write(question, call.group.reader, PlainMarkup()),
@@ -57,7 +59,7 @@ def _open_vote(call: Call[Session], asked: PollBase, election: Election) -> None
             places=election.places,
             limits=_limits(call, election, people, [*held.values()], call.at + lasts) if is_ranked else (),
             lasts=lasts,
-            about_people=True,
+            people=[seat.number for seat in people],
         )
     except Refusal as refusal:
         text = Text("The vote could not open. {why} Then ask again.", why=refusal.text)
@@ -73,7 +75,9 @@ def _limits(
     everybody: Sequence[MemberSeat],
     at: datetime,
 ) -> Iterator[tuple[list[int], int]]:
-    """The candidates of each organisation, and its places that are left beside those who stay."""
+    """The candidates of each stakeholder group and each organisation, and its places that are left beside those who
+    stay."""
+    yield from places.too_few(call.tx, election.group_id, _counted_at(election, at), people, election.places)
     if not election.per_organisation:
         return
     up = {seat.number for seat in (*names.ending(call.tx, election, at), *people)}
@@ -106,9 +110,14 @@ def _give_places(call: Call[Session], event: asking.ConsequenceDue, election: El
             buttons=(views.elect_button(poll.group_id),),
         )
     numbers = [each.participant for each in won]
-    going = [seat for seat in names.ending(tx, election, call.at) if seat.number not in numbers]
-    for rank, index in enumerate(event.behind, len(won) + 1):
-        elections.change(tx, by_option[index], rank=rank)
+    going = [seat for seat in names.ending(tx, election, poll.closes_at) if seat.number not in numbers]
+    try:
+        must_have_room(call, election, numbers)
+    except Refusal as refusal:
+        raise Refusal(refusal.text, buttons=(views.again_button(poll),)) from refusal
+    for rank, equals in enumerate(event.behind, len(won) + 1):
+        for index in equals:
+            elections.change(tx, by_option[index], rank=rank)
     for rank, each in enumerate(won, 1):
         give_place(call, poll, election, each, "election.won")
         elections.change(tx, each, stage=Stage.ELECTED.value, rank=rank, has_place=True)
@@ -121,6 +130,18 @@ def _give_places(call: Call[Session], event: asking.ConsequenceDue, election: El
             next((each for each in everybody if each.participant == seat.number), None),
         )
     call.emit(MembersChanged((*numbers, *(seat.number for seat in going))))
+
+
+def _counted_at(election: Election, at: datetime) -> datetime:
+    """Members whose terms end with the result take no place any more."""
+    return at + terms.SOON if election.gives is Role.MEMBER else at
+
+
+def must_have_room(call: Call[Session], election: Election, participants: Sequence[int]) -> None:
+    """Raises Refusal if a stakeholder group has too few places for them."""
+    held = (seats.by_number(call.tx, election.group_id, number) for number in participants)
+    voting = [(seat, seat.stakeholder_id) for seat in held if seat and seat.votes]
+    places.must_have_room(call.tx, election.group_id, _counted_at(election, call.at), voting)
 
 
 def give_place(

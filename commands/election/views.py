@@ -150,12 +150,22 @@ def can_stand(poll: PollBase, elsewhere: str) -> Need:
 # Later
 
 
-def next_in_vote(poll: PollBase, leaver: Candidate, follower: Candidate, elsewhere: str) -> Need:
+def next_in_vote(
+    poll: PollBase, leaver: Candidate, follower: Candidate, equals: Sequence[str], elsewhere: str
+) -> Need:
+    """`equals`: the names of all who are next, with the follower."""
     text = Text(
         "{who} left a place early. Next in the vote was {name}.",
         who=who(leaver.name),
         name=Bold(follower.name),
     )
+    if len(equals) > 1:
+        text = Text(
+            "{who} left a place early. Next in the vote, and equal: {names}. {name} stood first.",
+            who=who(leaver.name),
+            names=listing(*equals),
+            name=Bold(follower.name),
+        )
     buttons = (
         _button(poll, Text("Ask {name}", name=follower.name), "election follow", step="ask"),
         _button(poll, Text("Leave it free"), "election follow", step="free"),

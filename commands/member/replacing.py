@@ -21,7 +21,7 @@ from storage import news, notices, record
 from storage.groups import seats, terms
 from storage.groups.seats import MemberSeat
 from storage.groups.terms import Position
-from storage.polls import consequences, elections
+from storage.polls import about_people, consequences, elections
 from storage.session import Session
 
 PURPOSE = "coordinator"
@@ -48,7 +48,9 @@ def ask(call: Call[Session], seat: MemberSeat, follower: MemberSeat) -> Reply:
     subject = f"{group.id}/{seat.number}/{follower.number}"
     _must_not_insist(call, subject)
     asking.must_have_poll_left(call)
-    text = Text("Shall {name} coordinate instead of {other}?", name=follower.name, other=seat.name)
+    about_people.must_have_settled(tx, group.id, [seat.number], call.at)
+    name, other = map(about_people.numbered, (follower.number, seat.number))
+    text = Text("Shall {name} coordinate instead of {other}?", name=name, other=other)
     voters = sum(
         each.is_present and each.votes and each.role is not Role.OBSERVER
         for each in seats.sitting(tx, group.id)
@@ -58,7 +60,7 @@ def ask(call: Call[Session], seat: MemberSeat, follower: MemberSeat) -> Reply:
         write(text, group.reader, PlainMarkup()),
         purpose=PURPOSE,
         subject=subject,
-        about_people=True,
+        people=(follower.number, seat.number),
         needs_half=voters <= LARGE,
     )
     news.note(tx, seat.person_id, call.at, urgent=True)

@@ -1,7 +1,7 @@
 """How many members a stakeholder group can have: a number, or a share of all who vote."""
 
 from collections import Counter
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator, Sequence
 from datetime import datetime
 from typing import NamedTuple
 
@@ -79,6 +79,20 @@ def must_have_room(
                     wanted=wanted,
                 )
             )
+
+
+def too_few(
+    tx: Transaction, group_id: int, at: datetime, candidates: Sequence[MemberSeat], elected: int
+) -> Iterator[tuple[list[int], int]]:
+    """For each stakeholder group without room for all its `candidates` who need a place: these, by index, and how many
+    have room. So many are `elected` in all."""
+    taken = dict(_taken(tx, group_id, at))
+    new = {index: seat.stakeholder_id for index, seat in enumerate(candidates) if seat.id not in taken}
+    for limit in limits(tx, group_id):
+        theirs = [index for index, to in new.items() if to == limit.stakeholder_id]
+        most = limit.most(len(taken) + min(elected, len(new)))
+        if (room := max(0, most - [*taken.values()].count(limit.stakeholder_id))) < len(theirs):
+            yield theirs, room
 
 
 def free(tx: Transaction, group_id: int, at: datetime) -> tuple[Words, ...]:

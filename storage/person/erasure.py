@@ -25,6 +25,7 @@ from storage.outbox import OUTBOX, PENDING, SENT, TIMER
 from storage.person import erased_accounts, own_words, personal_data
 from storage.person.own_words import ABOUT
 from storage.person.personal_data import Condition, is_theirs, names_them, naming, texts
+from storage.polls import about_people
 from storage.polls.ballots import BALLOT
 from storage.polls.polls import POLL
 from storage.polls.rolls import ROLL
@@ -73,6 +74,7 @@ def erase(
     for (group_id, number), pseudonym in pseudonyms.items():
         nobody = people.add_expected(tx, "", at, zone=(person.zone or person.heard_zone) if person else "")
         _give_seats(tx, person_id, group_id, number, nobody, pseudonym)
+        about_people.forget_name(tx, group_id, number, pseudonym)
         forget_counted(tx, group_id)
     erased_accounts.add(tx, accounts, removed, fresh, erased=is_asked)
     for table in (ACCOUNT, PERSON):

@@ -73,7 +73,7 @@ class CandidateBase(Model):
     option: int
     """Their number on the ballot, from 1. 0: they are on none."""
     rank: int
-    """Their place in the result, from 1. 0: there is none."""
+    """Their place in the result, from 1. Equals who were not elected have the same. 0: there is none."""
     has_place: bool
     """They got a place by it, and nobody has dealt with their leaving."""
     term_ended: bool

@@ -8,6 +8,7 @@ from datetime import UTC, datetime
 from bot.pasted_list import PastedList
 from bot.people import Role
 from tests.stories.founding import seats_of, tea
+from tests.stories.test_secret import dump, holding
 from tests.world import World
 
 MAG = {
@@ -136,3 +137,12 @@ def test_lists_of_loomio_and_openslides_are_pasted_as_they_are() -> None:
             ("Hla", "hla@gov.example", "member", "Ministry", "Government"),
             ("kofi", "kofi@gov.example", "observer", "", ""),
         ]
+
+
+async def test_no_password_is_stored_however_the_list_comes(world: World) -> None:
+    ana = await tea(world)
+    for pasted in (OPENSLIDES, OPENSLIDES.replace('"', ""), f"Our list:\n{OPENSLIDES}"):
+        await ana.says(f"/member import {pasted}")
+        await ana.fills(await ana.opens("/member import"), list=pasted)
+        await ana.fills(await ana.opens("/group create", "#side"), "#side", name="", people=pasted)
+        assert not holding(await world.reads(dump), "s3cret")

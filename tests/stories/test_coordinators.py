@@ -10,9 +10,9 @@ from bot.boundary import Form
 from bot.people import Role
 from tests.stories.assembly import facts
 from tests.stories.founding import formed, seats_of
-from tests.stories.test_elections import group, roles, vote
+from tests.stories.test_elections import ELECT, group, roles, stand, vote
 from tests.surfaces.book import as_in_book
-from tests.world import World
+from tests.world import Actor, World
 
 
 async def test_one_card_and_seven_days(world: World) -> None:
@@ -95,6 +95,75 @@ async def test_a_coordinator_who_came_by_a_role_stays_without_it(world: World) -
     await formed(world)
     assert "no longer counts" in (await ana.says("/member remove @delegates")).text
     assert await roles(world, Role.COORDINATOR) == {"ana": "", "chi": ""}
+
+
+async def after_first_poll(world: World) -> list[Actor]:
+    """Ana and Chi coordinate. Chi's term is about to end."""
+    people = await group(world, "ben", "chi", "dan", "eve", "fay")
+    await people[0].says("/member role @chi coordinator until:2027-01-31")
+    await people[0].says('/poll "Tea?" closes:"in 1 hour"')
+    await world.passes(hours=1)
+    return people
+
+
+async def test_who_is_said_to_be_away_counts_and_no_voter_is_sent_away(world: World) -> None:
+    ana, ben, *_ = await after_first_poll(world)
+    for name in ("chi", "dan", "eve", "fay"):
+        assert (await ana.says(f'/member away "in 30 days" who:@{name}')).ok
+    await ana.says('/member remove @chi "Coup"')
+    assert "Wait until that is over." in (await ana.says('/member remove @dan "Coup"')).text
+    await vote("yes", ana, ben)
+    await world.passes(days=7)
+    assert "chi" in await roles(world, Role.COORDINATOR)
+
+
+@pytest.mark.parametrize(
+    "line", ["/member import @p1 | @p2 | @p3", '/member remove @dan @eve "Coup"', "/member role @{} observer"]
+)
+async def test_nobody_chooses_who_votes_on_a_coordinator(world: World, line: str) -> None:
+    ana, ben, *_ = await after_first_poll(world)
+    assert "a week to stand" in (await ana.says(ELECT)).text
+    assert (await ana.says(ELECT.replace("1 hour", "1 week"))).ok
+    await stand(ben)
+    assert "Wait until that is over." in (await ana.says('/member remove @ben "Rival"')).text
+    for each in dict.fromkeys(map(line.format, ("dan", "eve"))):
+        assert (await ana.says(each)).ok
+    assert "Members can decide from Tue 15 Dec" in (await ana.says("/member replace @chi")).text
+    assert "changed who can vote" in (await world.passes(days=7)).outcome()
+    assert (await ben.says("/member replace @ana")).ok, "what she did does not keep her in office"
+    await world.passes(days=7)
+    assert (await ana.says("/member replace @chi")).ok
+
+
+async def test_nor_by_dropping_the_role_that_voters_came_by(world: World) -> None:
+    ana, ben, *_ = await after_first_poll(world)
+    await world.person("gus").gets("@delegates")
+    await ana.says("/member add @delegates")
+    await world.person("gus").says("/member away tomorrow")
+    assert (await ben.says("/member replace @ana")).ok
+    assert "Wait until that is over." in (await ana.says("/member remove @delegates")).text
+    await world.passes(days=7)
+    assert (await ana.says("/member remove @delegates")).ok
+    assert "changed who can vote" in (await ana.says("/member replace @chi")).text
+
+
+async def test_who_leaves_just_before_the_close_does_not_come_back_as_coordinator(world: World) -> None:
+    ana, ben, chi, dan, *_ = await after_first_poll(world)
+    await ben.says("/member replace @chi")
+    await vote("yes", ana, ben, dan)
+    await world.passes(days=7, minutes=-5)
+    assert (await chi.says("/member leave")).ok
+    await world.passes(minutes=5)
+    assert not (await chi.says("/undo")).ok
+    assert "chi" not in await roles(world, Role.COORDINATOR)
+
+
+async def test_nobody_takes_the_only_channel_of_a_coordinator(world: World) -> None:
+    ana, _, chi, *_ = await after_first_poll(world)
+    assert (await ana.says("/group home group:Steering", "#second")).ok
+    assert (await chi.says("/member away friday", "#second")).ok
+    await chi.leaves()
+    assert "Only the members" in (await ana.says("/group home remove", "#second")).text
 
 
 # By any order of commands

@@ -11,7 +11,8 @@ from storage.db.prepared import Prepared
 from storage.outbox import TIMER
 from tests.rules.test_places import KUBERNETES, stored
 from tests.stories.assembly import facts
-from tests.stories.founding import seats_of
+from tests.stories.founding import seats_of, tea
+from tests.stories.test_secret import dump, holding
 from tests.surfaces.book import as_in_book
 from tests.world import Actor, Heard, World
 
@@ -155,6 +156,59 @@ async def test_no_name_breaks_the_ranking_and_it_has_room_for_25(world: World) -
     assert "A ranking has room for 25." in (await others[25].says('/member stand "Me"')).text
     assert "Rank answers" in (await world.passes(hours=1)).post()
     assert (await ana.says("/poll P-2")).ok
+
+
+async def test_places_of_stakeholder_groups_hold_in_elections(world: World) -> None:
+    ana, ben, chi, dan, eve = await tea(world), *world.people("ben", "chi", "dan", "eve")
+    watching = "@ben, government, observer | @chi, government, observer | @dan, civil society, observer"
+    await ana.says(f"/member import {watching} | @eve, private sector")
+    await ana.says('/group set places:"government 1"')
+    line = ELECT.replace("coordinator", "member")
+    await ana.says(line)
+    await stand(ben, chi)
+    await world.passes(hours=1)
+    await vote("yes", ana, eve)
+    assert "There is 1 place for government, not 2." in (await world.passes(hours=1)).outcome()
+    await ana.says(line)
+    await stand(ben, chi, dan)
+    await world.passes(hours=1)
+    await vote("ben > chi > dan", ana, eve, on="P-4")
+    assert (await world.passes(hours=1)).outcome().startswith("Elected: ben and dan.")
+
+
+@pytest.mark.parametrize("seats", [1, 2])
+async def test_of_equal_runners_up_who_stood_first_is_asked(world: World, seats: int) -> None:
+    ana, ben, chi, dan, eve = await group(world, "ben", "chi", "dan", "eve")
+    await ana.says(ELECT.replace("seats:2", f"seats:{seats}"))
+    await stand(ben, *[chi][: seats - 1], eve)
+    await world.passes(minutes=1)
+    await stand(dan)
+    await world.passes(hours=1)
+    first = " > ".join(("ben", "chi")[:seats])
+    await vote(f"{first} > dan > eve", ana, ben)
+    await vote(f"{first} > eve > dan", chi, dan)
+    await world.passes(hours=1)
+    await ben.says("/member leave")
+    assert "and equal: eve and dan. eve stood first." in " ".join((await ana.says("/inbox")).text.split())
+
+
+async def test_an_erased_name_stands_nowhere(world: World) -> None:
+    ana, ben, chi, zork = people = await group(world, "ben", "chi", "zork")
+    await ana.says(ELECT)
+    for person in (ben, chi, zork):
+        await person.says('/member stand "Me"')
+    await world.passes(hours=1)
+    await vote("zork > chi > ben", ana, ben)
+    await vote("zork > ben > chi", chi, zork)
+    await world.passes(hours=1)
+    await ana.says('/poll P-2 draw "EuroMillions of friday"')
+    assert "Elected: zork and" in (await ana.says(f'/poll P-2 draw "{NUMBERS}"')).text
+    assert "Shall ana coordinate instead of zork?" in (await ana.says("/member replace @zork")).text
+    await vote("no", *people, on="P-3")
+    assert (await zork.whispers("/privacy erase sure:yes")).ok
+    assert not holding(await world.reads(dump), "zork")
+    assert "Elected: participant 4 and" in (await ben.says("/poll P-2")).text
+    assert "instead of participant 4?" in (await ben.says("/poll P-3")).text
 
 
 # Large ones

@@ -45,7 +45,7 @@ from commands.poll.views import card, words
 from commands.poll.views.rule import abstaining, threshold_words, turnout_words, what_decides
 from commands.poll.voting.turnout import needed_in
 from storage import outbox
-from storage.polls import ballots, charters, polls
+from storage.polls import about_people, ballots, charters, polls
 from storage.polls.polls import Poll, PollBase
 from storage.session import Session
 
@@ -98,10 +98,10 @@ def open_binding_poll(
     text: str = "",
     kind: str = "",
     ranking: Sequence[str] = (),
+    people: Sequence[int] = (),
     places: int = 1,
     limits: Iterable[tuple[Sequence[int], int]] = (),
     lasts: timedelta | None = None,
-    about_people: bool = False,
     needs_half: bool = False,
 ) -> Poll:
     """Opens a poll with a consequence, in the name of `call.seat`. When it is over, `ConsequenceDue` is told, with the
@@ -110,14 +110,17 @@ def open_binding_poll(
     People answer yes or no, or rank the answers of `ranking` for so many `places`. Each of the `limits` has answers,
     by index, and how many of them win at most before all others have their turn.
 
-    Nobody can edit it or close it
-    early. It `lasts` a week, and never less than the rules ask. A question `about_people` is a vote
-    that nobody can block, and is secret where the rules allow that.
+    Nobody can edit it or close it early. It `lasts` a week, and never less than the rules ask.
+
+    A question about `people`, by their numbers, is a vote that nobody can block. It is secret where the rules allow
+    that. A ranking has an answer for each of them. Else the question has `about_people.numbered` for their names.
     """
+    wording = question if people and not ranking else ""
+    question = about_people.with_names(call.tx, call.group.id, wording) or question
     terms = bounds_of(call.tx, call.group.id, kind, []).terms
     can_hide = terms.visibility in ("", "secret") and not terms.cap and (ranking or not terms.group_threshold)
-    ask = Open(question=question, text=text, kind=kind, secret=about_people and bool(can_hide))
-    if about_people:
+    ask = Open(question=question, text=text, kind=kind, secret=bool(people and can_hide))
+    if people:
         ask = replace(ask, method=Method.VOTE)
     if lasts is not None:
         ask = replace(ask, closes=call.at + max(lasts, terms.minimum or lasts))
@@ -136,6 +139,8 @@ def open_binding_poll(
     values = {
         "purpose": purpose,
         "subject": subject,
+        "people": " ".join(map(str, people)),
+        "wording": wording,
         "needs_half": needs_half,
         "rules": json.dumps(rules.to_json()),
     }

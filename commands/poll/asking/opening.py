@@ -45,7 +45,18 @@ from storage.db import numbers
 from storage.db.normalize import folded
 from storage.groups import groups, marks, people
 from storage.news import Notice
-from storage.polls import alternates, charters, looks, parts, polls, readings, repeats, rolls, secret_ballots
+from storage.polls import (
+    about_people,
+    alternates,
+    charters,
+    looks,
+    parts,
+    polls,
+    readings,
+    repeats,
+    rolls,
+    secret_ballots,
+)
 from storage.polls.polls import Asked, Poll
 from storage.session import Session
 
@@ -306,7 +317,7 @@ def cancel_closing_timers(tx: Session, poll: Poll) -> None:
 
 def facts_of(tx: Session, poll: Poll) -> dict[str, Canonical]:
     """What a poll asks, and by which rules, for the record."""
-    optional: dict[str, Canonical] = {**Asked.of(poll), "options": list(poll.options)}
+    optional: dict[str, Canonical] = {**Asked.of(poll), "options": list(about_people.recorded_options(poll))}
     optional["digest"] = poll.digest
     optional["translations"] = json.loads(poll.translations or "{}")
     if poll.parts:
@@ -315,7 +326,7 @@ def facts_of(tx: Session, poll: Poll) -> dict[str, Canonical]:
             for part in polls.parts(tx, poll.id)
         ]
     facts: dict[str, Canonical] = {
-        "question": poll.question,
+        "question": poll.wording or poll.question,
         **{name: value for name, value in optional.items() if value},
         "method": poll.method,
         "binding": "yes" if poll.binding else "no",

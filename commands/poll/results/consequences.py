@@ -52,14 +52,16 @@ def carry_out(call: Call[Session], poll_key: str, ending: Ending) -> None:
         for seat in seats.facilitators(tx, poll.group_id):
             news.note(tx, seat.person_id, call.at)
         return
-    order, won = list[int](), 0
+    winners, behind = list[int](), list[tuple[int, ...]]()
     if ending is Ending.PASSED and poll.options:
         verdict = result_json.read(poll.result).verdict
-        order, won = [place(pick) - 1 for pick, _ in verdict.answers], verdict.winners
+        winners = [place(pick) - 1 for pick, _ in verdict.answers[: verdict.winners]]
+        for pick, _ in verdict.answers[verdict.winners :]:
+            behind.append((*(behind.pop() if pick in verdict.equal else ()), place(pick) - 1))
     asker = seats.last_of(tx, poll.group_id, poll.opener)
     there = replace(call, group_or_none=people.group_of(tx, poll.group_id), seat_or_none=asker)
     try:
-        there.emit(ConsequenceDue(poll, ending, tuple(order[:won]), tuple(order[won:])))
+        there.emit(ConsequenceDue(poll, ending, tuple(winners), tuple(behind)))
     except Refusal as refusal:
         failure = pack_reply(Reply((Paragraph(refusal.text), Buttons(refusal.buttons))))
         polls.change(tx, poll.id, failure=failure, failed_at=call.at)

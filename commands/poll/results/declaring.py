@@ -15,7 +15,7 @@ from commands.poll.rules.terms import read_rules
 from commands.poll.rules.verdict import Case
 from storage.groups import interests, seats
 from storage.groups.seats import MemberSeat
-from storage.polls import alternates, ballots, comments, objections
+from storage.polls import about_people, alternates, ballots, comments, objections
 from storage.polls.polls import PollBase
 from storage.session import Session
 
@@ -68,9 +68,9 @@ def evidence(tx: Session, poll: PollBase) -> Evidence:
 
 
 def winning_answers(poll: PollBase) -> tuple[str, ...]:
-    """The answers that won; empty where the poll has none."""
-    winners = result_json.read(poll.result).winners
-    return tuple(poll.options[int(pick[1:]) - 1] for pick in winners if pick.startswith("#"))
+    """The answers that won, as the record has them; empty where the poll has none."""
+    winners, options = result_json.read(poll.result).winners, about_people.recorded_options(poll)
+    return tuple(options[int(pick[1:]) - 1] for pick in winners if pick.startswith("#"))
 
 
 def leaves_outcome(poll: PollBase) -> bool:

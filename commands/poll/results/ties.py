@@ -27,7 +27,7 @@ from commands.poll.values import DRAW, State
 from commands.poll.views import answers, draws
 from storage import outbox
 from storage.groups import groups
-from storage.polls import polls, ties
+from storage.polls import about_people, polls, ties
 from storage.polls.polls import Poll
 from storage.polls.ties import PollTie
 from storage.session import Session
@@ -120,7 +120,7 @@ def _draw(call: Call[Session], poll: Poll, tie: PollTie, numbers: tuple[str, ...
 
 
 def _labels(poll: Poll, tie: PollTie) -> list[Canonical]:
-    return [poll.options[int(pick[1:]) - 1] for pick in tie.pool]
+    return [about_people.recorded_options(poll)[int(pick[1:]) - 1] for pick in tie.pool]
 
 
 def needs(call: Call[Session]) -> Iterable[Need]:

@@ -189,7 +189,7 @@ def _elected(counted: Verdict, elected: Elected, *, blank: bool) -> Verdict:
         return replace(counted, case=Case.TIE, answers=tuple((option, votes) for option in elected.tied))
     answers = tuple((option, None) for option in (*elected.winners, *elected.others))
     case = Case.DEFAULT if elected.nothing else Case.RANKED
-    return replace(counted, case=case, answers=answers, winners=len(elected.winners))
+    return replace(counted, case=case, answers=answers, winners=len(elected.winners), equal=elected.equal)
 
 
 def _not_enough(

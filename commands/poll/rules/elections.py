@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Iterable, Sequence
 
 from bot.frozen import frozen
@@ -29,6 +29,8 @@ class Elected:
     most prefer comes first."""
     nothing: bool = False
     """Whether the default option of Debian's rule won, so nothing is adopted."""
+    equal: tuple[str, ...] = ()
+    """Those of the `others` that are as good as the one before them."""
 
 
 def elect(
@@ -58,7 +60,7 @@ def elect(
     others = tuple(option for option in map(_pick, _order(outcome)) if option not in winners)
     tied = tuple(map(_pick, outcome.tied))
     if rules.counting is not Counting.DEBIAN:
-        return Elected(winners, tied, others)
+        return Elected(winners, tied, others, equal=_equal(outcome.ranking, outcome.winners))
     return Elected(winners, tied, others, _preferred(outcome), nothing=winners == everything[-1:])
 
 
@@ -67,18 +69,19 @@ def _first(order: Sequence[Sequence[int]], rules: Rules, drawn: Sequence[int]) -
     after all others (RFC 8713, section 4.17). Equals tie if not all of them can be elected, until a draw."""
     if drawn:
         order = [(each,) for tier in order for each in sorted(tier, key=drawn.index)]
-    limit_of, room = dict[int, str](), dict[str, int]()
-    for limit in rules.limits.split():
+    limits_of, room = defaultdict[int, list[str]](list), dict[str, int]()
+    for limit in dict.fromkeys(rules.limits.split()):
         options, _, most = limit.partition(":")
-        limit_of |= {int(number) - 1: limit for number in options.split("+")}
+        for option in options.split("+"):
+            limits_of[int(option) - 1].append(limit)
         room[limit] = int(most)
     within: list[Sequence[int]] = []
     too_many: list[Sequence[int]] = []
     crowded: list[Sequence[int]] = []
     for tier in order:
-        too_many.append([each for each in tier if each in limit_of and room[limit_of[each]] < 1])
+        too_many.append([each for each in tier if any(room[limit] < 1 for limit in limits_of[each])])
         within.append([each for each in tier if each not in too_many[-1]])
-        for limit, number in Counter(limit_of[each] for each in within[-1] if each in limit_of).items():
+        for limit, number in Counter(limit for each in within[-1] for limit in limits_of[each]).items():
             room[limit] -= number
             crowded += [within[-1]] if room[limit] < 0 else []
     winners: list[int] = []
@@ -89,7 +92,15 @@ def _first(order: Sequence[Sequence[int]], rules: Rules, drawn: Sequence[int]) -
             break
         winners += tier
     others = (each for tier in (*within, *too_many) for each in tier if each not in winners)
-    return Elected(tuple(map(_pick, winners)), tuple(map(_pick, tied)), tuple(map(_pick, others)))
+    equal = _equal((*within, *too_many), winners)
+    return Elected(
+        tuple(map(_pick, winners)), tuple(map(_pick, tied)), tuple(map(_pick, others)), equal=equal
+    )
+
+
+def _equal(order: Iterable[Sequence[int]], winners: Sequence[int]) -> tuple[str, ...]:
+    behind = ([each for each in tier if each not in winners] for tier in order)
+    return tuple(_pick(each) for tier in behind for each in tier[1:])
 
 
 def _preferred(outcome: Outcome) -> tuple[tuple[str, int, int], ...]:

@@ -27,7 +27,10 @@ def with_turnout(
     rules, turnout = read_rules(poll.rules), HALF if poll.needs_half else terms_of(tx, poll).turnout
     if turnout is None or not poll.binding:
         return rules
-    number = needed_in(tx, poll.group_id, turnout, rules.method, opens_at, closes_at)
+    # A coordinator can say that others are away. So in a poll about people, those who are away count, too.
+    number = needed_in(
+        tx, poll.group_id, turnout, rules.method, opens_at, closes_at, with_away=bool(poll.people)
+    )
     later = number.later if number.later < number.at_once else 0
     return with_time(
         tx, poll, replace(rules, turnout=number.at_once, few=later), asked_at or opens_at, closes_at
@@ -35,10 +38,17 @@ def with_turnout(
 
 
 def needed_in(
-    tx: Session, group_id: int, turnout: Turnout, method: str, opens_at: datetime, closes_at: datetime
+    tx: Session,
+    group_id: int,
+    turnout: Turnout,
+    method: str,
+    opens_at: datetime,
+    closes_at: datetime,
+    *,
+    with_away: bool = False,
 ) -> Needed:
     """How many would have to vote in such a poll of the group."""
-    voters, here = rolls.electorate(tx, group_id, opens_at, closes_at, opens_at - NEW_FOR)
+    voters, here = rolls.electorate(tx, group_id, opens_at, closes_at, opens_at - NEW_FOR, with_away)
     return needed(turnout, here + sum(marks.unmet(tx, group_id).values()), voters - here, Method(method))
 
 

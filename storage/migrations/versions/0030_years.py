@@ -41,7 +41,7 @@ def check_ins() -> None:
 
 def consequences_of_polls() -> None:
     """A poll knows its consequence, and why that failed."""
-    for column in ("purpose", "subject", "failure"):
+    for column in ("purpose", "subject", "people", "wording", "failure"):
         op.add_column("poll", sa.Column(column, sa.String(), server_default="", nullable=False))
     op.add_column("poll", sa.Column("needs_half", sa.Boolean(), server_default=sa.false(), nullable=False))
     op.add_column("poll", sa.Column("failed_at", UtcDateTime(), nullable=True))

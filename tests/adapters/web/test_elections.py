@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from tests.adapters.web.site import Site, link_in, text_of
 from tests.adapters.web.test_invitations import HLA, KAJA, begun, letters
+from tests.stories.founding import formed
 from tests.stories.test_appointments import OPENSLIDES
 
 
@@ -47,3 +48,16 @@ async def test_people_move_in_stand_vote_and_read_the_result(site: Site) -> None
     assert "coordinator until Sun 31 Dec 2028" in text_of(told[HLA])
     assert "Elected: Hla" in (await site.visitor().reads("/harmattan/P-3")).said
     assert "Hla, until Sun 31 Dec 2028" in (await site.visitor().reads("/harmattan")).said
+
+
+async def test_no_link_is_made_in_the_name_of_a_coordinator_or_a_voter(site: Site) -> None:
+    ana = await begun(site)
+    await ana.says(f"/member import Kaja <{KAJA}>, , coordinator | Hla <{HLA}> send:yes")
+    invited, visitor = await letters(site), site.visitor()
+    for address in (KAJA, HLA):
+        await visitor.presses("Yes", await visitor.reads(link_in(invited[address])))
+    await formed(site.world)
+    assert "Only the members" in (await ana.says("/member link who:Kaja")).text
+    assert (await ana.says("/member link who:Hla")).ok
+    assert (await ana.says("/member replace Kaja")).ok
+    assert "Wait until that is over." in (await ana.says("/member link who:Hla")).text
