@@ -282,7 +282,7 @@ def _role(typed: str) -> Role:
 
 
 def without_passwords(pasted: str) -> str:
-    """For `Lines.stored`."""
+    """What a draft may keep of a pasted list."""
     return PastedList(pasted).without_passwords()
 
 

@@ -6,8 +6,10 @@ from random import Random  # noqa: TID251 - the same orders in each run
 
 import pytest
 
+from adapters.console.callers import MAIN, account, where
 from bot.boundary import Form
 from bot.people import Role
+from storage.groups import presence
 from tests.stories.assembly import facts
 from tests.stories.founding import formed, seats_of
 from tests.stories.test_elections import ELECT, group, roles, stand, vote
@@ -159,10 +161,10 @@ async def test_who_leaves_just_before_the_close_does_not_come_back_as_coordinato
 
 
 async def test_nobody_takes_the_only_channel_of_a_coordinator(world: World) -> None:
-    ana, _, chi, *_ = await after_first_poll(world)
+    ana, *_ = await after_first_poll(world)
     assert (await ana.says("/group home group:Steering", "#second")).ok
-    assert (await chi.says("/member away friday", "#second")).ok
-    await chi.leaves()
+    first = where("chi", MAIN)  # The console can only tell that somebody has left all channels.
+    await world.app.store.write(lambda tx: presence.note(tx, account("chi"), first, here=False))
     assert "Only the members" in (await ana.says("/group home remove", "#second")).text
 
 
