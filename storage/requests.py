@@ -96,7 +96,6 @@ class Side(SideBase):
     """With what is known of its group."""
 
     name: str
-    address: str
     public_from: datetime | None
     is_closed: bool
 
@@ -245,7 +244,7 @@ def for_person(person_id: int, is_open: bool, changed_after: datetime = ALWAYS) 
 @rows(Side)
 def sides(request_id: int) -> Statement:
     is_closed = sa.type_coerce(GROUP.c.stage == sa.literal(Stage.CLOSED.value), sa.Boolean)
-    known = GROUP.c.name, GROUP.c.address, GROUP.c.public_from, is_closed.label("is_closed")
+    known = GROUP.c.name, GROUP.c.public_from, is_closed.label("is_closed")
     query = sa.select(SIDE, *known).join(GROUP, GROUP.c.id == SIDE.c.group_id)
     return query.where(SIDE.c.request_id == request_id).order_by(SIDE.c.group_id)
 
@@ -302,8 +301,8 @@ def add(tx: Transaction, **values: Any) -> int:
     return tx.write_new(_ADD, **values, taken_by=0)
 
 
-def change(tx: Transaction, request: RequestBase, **values: Any) -> None:
-    tx.write(_CHANGE, **request.model_dump(include={"id", *CHANGING}) | values)
+def change(tx: Transaction, request: RequestBase) -> None:
+    tx.write(_CHANGE, **request.model_dump(include={"id", *CHANGING}))
 
 
 def save_side(tx: Transaction, side: SideBase, **values: Any) -> None:

@@ -36,7 +36,7 @@ from commands.request.lookup import read
 from commands.request.rules import USUAL, WEEK, Kind
 from storage import family, requests
 from storage.family import OtherGroup
-from storage.polls.consequences import REQUEST
+from storage.polls import consequences
 from storage.polls.polls import Poll
 from storage.requests import Request, Status
 from storage.session import Session
@@ -253,7 +253,7 @@ def consult(call: Call[Session], command: Consult) -> Reply:
         raise malformed("question", text)
     lasts = max(min(WEEK, request.due_at - call.at), _LEAST)
     posted = asking.call_for(
-        call, command.question or request.text, lasts, purpose=REQUEST, subject=request.key
+        call, command.question or request.text, lasts, purpose=consequences.REQUEST, subject=request.key
     )
     steps.take(call, request, Kind.CONSULTED, state=Status.CONSIDERED)
     return Reply(
@@ -263,13 +263,17 @@ def consult(call: Call[Session], command: Consult) -> Reply:
 
 def _waiting_for(call: Call[Session], poll: Poll) -> Request | None:
     """The request that this call is about, if the group still has to answer it."""
-    request = requests.by_key(call.tx, call.group.id, poll.subject) if poll.purpose == REQUEST else None
+    request = (
+        requests.by_key(call.tx, call.group.id, poll.subject)
+        if poll.purpose == consequences.REQUEST
+        else None
+    )
     return request if request and request.owes_answer and request.holder_id == call.group.id else None
 
 
 def call_ended(call: Call[Session], event: asking.ConsequenceDue) -> None:
     """The outcome is the answer. It is not copied: every reader asks the poll for it."""
-    if event.poll.purpose != REQUEST:
+    if event.poll.purpose != consequences.REQUEST:
         return
     request, nobody = _waiting_for(call, event.poll), replace(call, seat_or_none=None)
     if event.ending is Ending.WITHDRAWN:

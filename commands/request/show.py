@@ -113,17 +113,10 @@ def _need(call: Call[Session], request: OwnRequest) -> Need | None:
     tx, at, state, group_id = call.tx, call.at, request.state, request.group_id
     is_recent, asks = request.changed_at > at - NEAR, request.asker_id == group_id
     # Who has no chat sees no card.
-    is_offered = (
-        state == Status.OFFERED
-        and request.changed_at > at - WEEK
-        and people.is_by_mail(tx, call.person.id or 0)
-    )
-    owes = request.is_open and request.owes_answer and request.holder_id == group_id
-    owes = (
-        owes
-        and state != Status.CONSIDERED
-        and (state in (Status.WAITING, Status.DISPUTED) or request.due_at <= at + NEAR)
-    )
+    is_offered = state == Status.OFFERED and request.changed_at > at - WEEK
+    is_offered = is_offered and people.is_by_mail(tx, call.person.id or 0)
+    presses = state in (Status.WAITING, Status.DISPUTED) or request.due_at <= at + NEAR
+    owes = request.owes_answer and request.holder_id == group_id and state != Status.CONSIDERED and presses
     judges, waits = asks and state == Status.ANSWERED, asks and request.is_late(at)
     if request.left_at or not (is_offered or (request.is_theirs and (owes or judges or waits or is_recent))):
         return None

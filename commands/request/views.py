@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from datetime import datetime
+from functools import reduce
 from typing import Final
 
 from bot import blocks
@@ -94,9 +95,7 @@ def _state(reading: Reading) -> State:
         tone = Tone.CARE
     elif request.is_open and request.state != Status.ANSWERED:
         parts.append(Text("Answer by {day}.", day=due))
-    text, *others = parts
-    for each in others:
-        text = Text("{said} {sentence}", said=text, sentence=each)
+    text = reduce(lambda said, each: Text("{said} {sentence}", said=said, sentence=each), parts)
     return State(Text("{word}.", word=stage), text, tone)
 
 

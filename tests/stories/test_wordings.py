@@ -129,13 +129,16 @@ async def test_the_vote_of_debian_on_init_systems(world: World) -> None:
     world.stage.looks = False
     published = read((PUBLISHED / "debian-2019.txt").read_text())
     *wordings, further = published.options
-    ana, *others = voters = await group(world, *(f"m{number}" for number in range(1, 425)))
+    names = [f"m{number}" for number in range(1, 425)]
+    ana, *others = await group(world, *names[:7])
     assert (await ana.says(f'/call "Our policy" parts:"Scope | {further}"')).ok
-    for actor, wording in zip(others, wordings, strict=False):
+    for actor, wording in zip(others, wordings, strict=True):
         await world.sends(actor.request(f'/object P-1.2 "We need an answer" resolve:"{wording}"'))
-    assert (await ana.says("/objection choose P-1.2")).ok
+    for some in (names[7:200], names[200:]):
+        await world.sends(ana.request(f"/member import {' | '.join(f'@{name}' for name in some)}"))
+    await world.sends(ana.request("/objection choose P-1.2"))
     ballots = [ballot for ballot, number in published.ballots.items() for _ in range(number)]
-    for voter, ballot in zip(voters, ballots, strict=True):
+    for voter, ballot in zip(world.people("ana", *names), ballots, strict=True):
         assert isinstance(ballot, Ranked)
         ranking = " > ".join(" = ".join(str(option + 1) for option in level) for level in ballot.tiers)
         await world.sends(voter.request(f'/vote P-2 "{ranking}"'))
