@@ -155,10 +155,11 @@ def must_be_heard(call: Call[Session], other: OtherGroup) -> None:
         raise Refusal(Text("Your group has sent many requests today. You can send more tomorrow."))
     if not is_stranger(call, other):
         return
-    if newest and newest[0].is_open:
+    if newest and newest[0].is_open and newest[0].state == Status.WAITING:
         text = Text("{group} has not taken up your last request. Wait for that.", group=group.name)
         raise Refusal(text, buttons=show)
-    if newest and (again := newest[0].changed_at + WEEK) > call.at:
+    ended = [each.changed_at for each in newest if not each.is_open]
+    if ended and (again := max(ended) + WEEK) > call.at:
         raise Refusal(Text("You can ask {group} again from {day}.", group=group.name, day=Day(again)))
     if requests.from_strangers(tx, group.id, call.at - WEEK) >= MOST_WAITING:
         text = Text(

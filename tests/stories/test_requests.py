@@ -141,6 +141,12 @@ async def test_one_answer_opens_no_door_for_a_flood(world: World) -> None:
         await does(zoe, f'/request ask "Buy {number}" who:Board', SPAM)
         await does(zoe, f"/request withdraw Q-{number}", SPAM)
     assert "You can ask Board again" in (await zoe.says('/request ask "Buy" who:Board', SPAM)).text
+    await world.passes(days=7)
+    for number in (5, 6):
+        await does(zoe, f'/request ask "Buy {number}" who:Board', SPAM)
+        await does(ana, f'/request due Q-{number} "30 june"')
+    await does(ana, "/request decline Q-5")
+    assert "You can ask Board again" in (await zoe.says('/request ask "Buy" who:Board', SPAM)).text
 
 
 async def test_advice_is_answered_and_other_requests_can_be_given_back(world: World) -> None:
