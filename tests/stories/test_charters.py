@@ -331,7 +331,9 @@ async def test_once_a_poll_has_closed_a_coordinator_only_proposes(world: World) 
         await actor.says("/poll vote P-1 yes")
     await dan.says("/poll vote P-1 no")
     over = await world.passes(days=7)
-    assert any("New rules: Robert's Rules: majority. P-1 decided it." in post for post in over.posts)
+    new = (each.text for each in over.step.posts if not each.edited and each.channel == "#main")
+    (told,) = (text for text in new if "Robert" in text)
+    assert "Passed: Shall we use these rules: Robert's Rules: majority?" in told
     assert "Version 3, since Tue 8 Dec." in (await ana.says("/group charter")).text
     assert "Version 2, since Tue 1 Dec." in (await ana.says("/group charter version:2")).text
     assert await entries(world, "P-1") == [
@@ -383,7 +385,7 @@ async def test_a_charter_whose_polls_only_inform_is_changed_by_consent(world: Wo
     await formed(world)
     proposed = await ana.says("/group charter propose roberts-majority")
     assert "Passes if nobody objects." in proposed.post()
-    assert "Binding" in proposed.post()
+    assert "If it passes, it is done at once." in proposed.post()
     assert "Tue 15 Dec" in proposed.post()
     for actor in (ana, ben):  # Half of the group.
         await actor.says("/poll vote P-1 agree")
@@ -397,7 +399,7 @@ async def test_a_review_of_a_charter_takes_the_time_that_the_charter_gives_it(wo
     await formed(world)
     proposed = await ana.says("/group charter propose roberts-majority")
     assert "Tue 29 Dec, 09:00" in proposed.post()
-    assert "Binding" in proposed.post()
+    assert "If it passes, it is done at once." in proposed.post()
 
 
 async def test_a_new_charter_never_reaches_an_open_poll(world: World) -> None:
