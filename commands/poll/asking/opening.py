@@ -317,7 +317,8 @@ def cancel_closing_timers(tx: Session, poll: Poll) -> None:
 
 def facts_of(tx: Session, poll: Poll) -> dict[str, Canonical]:
     """What a poll asks, and by which rules, for the record."""
-    optional: dict[str, Canonical] = {**Asked.of(poll), "options": list(about_people.recorded_options(poll))}
+    options = about_people.recorded_options(poll) if poll.people else poll.options
+    optional: dict[str, Canonical] = {**Asked.of(poll), "options": list(options)}
     optional["digest"] = poll.digest
     optional["translations"] = json.loads(poll.translations or "{}")
     if poll.parts:
