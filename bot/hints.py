@@ -10,12 +10,14 @@ from bot.boundary import Answer, Door, Reply
 from bot.feature import Call
 from bot.offers import EDIT, YES
 from bot.parse import drafts
+from bot.parse.argument_parser import place_words
 from bot.parse.command_names import is_record
-from bot.parse.tokenizer import LETTERED
-from bot.parse.word_kinds import bare, joined, takes_people, takes_text, takes_time
+from bot.parse.spec import spec_of
+from bot.parse.tokenizer import LETTERED, split_words
+from bot.parse.word_kinds import bare, joined, moves, takes_people, takes_text, takes_time
 from bot.ports import T
 from bot.ready import PreparedCommand
-from bot.refusals import NotUnderstood, Refusal, Why, use_a_button
+from bot.refusals import NotUnderstood, Refusal, Why, WindowNeeded, use_a_button
 from bot.text import Text
 
 
@@ -60,6 +62,15 @@ def misread(refusal: Refusal, ready: PreparedCommand[T]) -> NotUnderstood | None
     )
     leads_nowhere = ready.guessed and ready.missing and not (refusal.faults or refusal.buttons)
     return NotUnderstood(refusal, typed, noun) if is_misplaced or is_left_over or leads_nowhere else None
+
+
+def new_instead(call: Call[T], ready: PreparedCommand[T]) -> WindowNeeded | None:
+    """`meet friday 10:00, not 11:00` moves a meeting. Where there is none, the window of the command that was typed."""
+    name, _, rest = ready.request.line.strip().removeprefix("/").partition(" ")
+    for handler in call.registry.commands.values() if ready.spec.params_that(moves) else ():
+        if handler.command.short == name.lower() and not (spec := spec_of(handler.command)).is_about_thing:
+            return WindowNeeded(spec.path, place_words(spec, split_words(rest)).given)
+    return None
 
 
 def with_thing(unknown: NotUnderstood, shown: Answer) -> Reply | None:

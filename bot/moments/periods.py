@@ -20,14 +20,19 @@ _HOURS: Final = (
     rf"(?:(?<!\S)(?:{{from}}|{{of}}|{{since}}|{{between}}) )?(?<![\d:./+-]){_CLOCK}"
     rf"(?: ?- ?| (?:{{to}}|{{through}}|{{until}}|till?|{{and}}) )(?:(?:上午|下午|晚上|中午) )?{_CLOCK}(?![\w:./-])"
 )
+_TYPED_HOUR: Final = r"\d\d?(?:[:.]\d\d(?: ?[ap]m)?| ?[ap]m)"
 _PASTED: Final = (
     (r"[⋅·•|]", " "),
     (r"(?<=\d) ?[~～] ?(?=\d)", "-"),
     (r"(?i)(?<=\w) \(\d\d?(?::\d\d| ?[ap]m)[^()]*\)?$", ""),  # The same hour elsewhere: "(9am EST)"
+    (rf"(?i)(?<!\S){_TYPED_HOUR}(?:,? (?:sorry|oops|i mean|make that))+,? (?={_TYPED_HOUR})", ""),
+    (rf"(?i)(?<=[\dm]),? not {_TYPED_HOUR}$", ""),
 )
-"""What calendars write around a date."""
+"""What calendars write around a date, and an hour that people take back: "2pm, sorry, 3pm"."""
 _LENGTH_LAST: Final = r" for \d+ ?[a-z]+$"
 """The grammar of dates would add it to the date."""
+_UNTIL_NOON: Final = r"(?:(?:\d|[ap]m) ?- ?|(?::\d\d|[ap]m) to )(?:noon|midday|midnight)\b"
+"""It would read only the end of "10am-noon"."""
 _IN_FIGURES: Final = (
     (r"\b(?:noon|midday)\b", "12pm"),
     (r"\bmidnight\b", "12am"),
@@ -58,7 +63,7 @@ def read_period(typed: str) -> Period | None:
     for sign, instead in _PASTED:
         typed = re.sub(sign, instead, typed)
     folded = fold(typed)
-    if is_time(typed) and not re.search(_LENGTH_LAST, folded):
+    if is_time(typed) and not re.search(f"{_LENGTH_LAST}|{_UNTIL_NOON}", folded):
         return Period(typed)
     for spelling, instead in _IN_FIGURES:
         folded = re.sub(spelling, instead, folded)

@@ -20,7 +20,7 @@ from typing import Final
 
 from bot.commands import Choice, Flag, Lines, Many, Person, Record
 from bot.frozen import frozen
-from bot.moments.checks import is_time
+from bot.moments.checks import is_misspelt_date, is_time
 from bot.parse.corrections import (
     belongs_nowhere,
     misnamed,
@@ -345,11 +345,11 @@ class _Line:
             self._placer.unsure |= lacks_text and takes_text(param) and len(words) > 1
             given[param.name] = joined(words[:taken])
             return taken
-        is_last_item = takes_items(param) and any(map(is_time, read_list(joined(words)).items[1:][-1:]))
+        last = read_list(joined(words)).items[1:][-1:] if takes_items(param) else ()
+        is_last_item = any(is_time(item) or is_misspelt_date(item) for item in last)
         self._placer.unsure |= is_last_item  # `parts: Week 1, Week 2`
-        if lacks_text or is_last_item:
-            given[param.name] = sentence(words)
-        else:
+        given[param.name] = sentence(words)
+        if not (lacks_text or is_last_item):
             self._take_sentence(param, words, first=False)
         return len(words)
 

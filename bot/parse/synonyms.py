@@ -72,7 +72,7 @@ _FIRST: Final = (
     ("poll list search:", "search, find, poll search, poll find"),
     ("decision list search:", "decision search, decision find"),
     ("poll minutes", "minutes"),
-    ("poll objections", "objections, objection list, objection who objects, who objects"),
+    ("poll objections", "objections, objection list, objection who objects, who objects, objection show all"),
     ("poll votes", "votes, who voted"),
     ("poll voters", "voters"),
     ("meeting move longer", "meeting extend, meeting prolong, extend meeting"),
@@ -165,6 +165,7 @@ FILLERS: Final = POLITE | one_of("ok okay fine now then it that with me again ev
 BEGINS_REASON: Final = one_of("no not nobody because since too already sorry obsolete duplicate we i")
 """Behind a verb they say why, and name nothing."""
 LATE: Final = r"(?:(?:i|i['’]?(?:ll|m)|am|will|may|might|be|running|a|bit|little|\d+ ?(?:min\w*)?) )*late\b.*"
+VERB_AS_NOUN: Final = r"objection (?!raise)\w+ (?:of (?![op]-?\d)|(?:[\d.]+ )?(?:is|are|has|does|seems) )"
 LITTLE_WORDS: Final = one_of("a an the my our me all")
 """Words between a verb and its thing."""
 _OURS: Final = {word: ours for ours, words in _FIRST for word in words.split(", ")}

@@ -18,13 +18,13 @@ from bot.text.vocabulary import in_english, pattern, spellings
 FACILITATOR: Final = "facilitator"
 _OF_SEATS: Final = frozenset(role.value for role in Role if role is not Role.FACILITATOR)
 _SHORT_ID: Final = r"([a-z][-\s]?)?[0-9]+"
-_AROUND_ROLE: Final = r"^(?:(?:{a}|an|{the}|our|rotating|rota|{rotation}|{for}|{of}) )+| (?:rota|{rotation})$"
+_AROUND_ROLE: Final = r"^(?:(?:{a}|an|{the}|our|rotating|rota|{rotation}|{for}|{of}|{please}|pls) )+| (?:rota|{rotation}|{please}|pls)$"
 """No part of its name: `a scribe rotation`."""
 
 
 def read_role(typed: str) -> str:
     """The role; `chair` is the facilitator. Raises Misread for a role that no turn can give."""
-    words = " ".join(typed.split())
+    words = " ".join(typed.split()).strip(",;:.-– ") or typed
     words = pattern(_AROUND_ROLE).sub("", words) or words
     folded = words.casefold()
     if folded in _OF_SEATS:
