@@ -147,7 +147,7 @@ def page(history: History, now: Progress, zone: str) -> tuple[Block, ...]:
         return tuple(blocks)
     head = Text("Part"), Text("State"), Text("Owner"), Text("Date"), Text("Note")
     rows = (_row(history.titles[number], number, part, now) for number, part in now.parts.items())
-    blocks.append(Table(head, tuple(rows)))
+    blocks.append(Table(head, tuple(rows), folds=True))
     first, last = history.steps[0].at, now.at if now.is_open else history.steps[-1].at
     quarters = [(name, history.progress(min(end, now.at))) for name, end in _quarters(first, last, zone)]
     states = [state for state in Work if any(then.numbers(state) for _, then in quarters)]
