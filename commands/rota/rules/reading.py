@@ -18,7 +18,9 @@ from bot.text.vocabulary import in_english, pattern, spellings
 FACILITATOR: Final = "facilitator"
 _OF_SEATS: Final = frozenset(role.value for role in Role if role is not Role.FACILITATOR)
 _SHORT_ID: Final = r"([a-z][-\s]?)?[0-9]+"
-_AROUND_ROLE: Final = r"^(?:(?:{a}|an|{the}|our|rotating|rota|{rotation}|{for}|{of}|{please}|pls) )+| (?:rota|{rotation}|{please}|pls)$"
+_AROUND_ROLE: Final = (
+    r"^(?:(?:{a}|an|{the}|our|rotating|rota|{rotation}|{for}|{of}|{please}) )+| (?:rota|{rotation})$"
+)
 """No part of its name: `a scribe rotation`."""
 
 
