@@ -568,12 +568,9 @@ def _joints(words: Sequence[Word]) -> list[str]:
     """The last word before each named value, and the first one behind it."""
     if not any(word.name for word in words):
         return []
-    parts = [[*group] for is_loose, group in groupby(words, _is_loose) if is_loose]
+    runs = groupby(words, lambda word: not (word.name or word.quoted))
+    parts = [[*group] for is_loose, group in runs if is_loose]
     return [f"{before[-1].text} {after[0].text}" for before, after in pairwise(parts)]
-
-
-def _is_loose(word: Word) -> bool:
-    return not (word.name or word.quoted)
 
 
 def _is_numbered(param: Param, numbered: Collection[str]) -> bool:

@@ -7,7 +7,7 @@ are removed.
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from typing import Final
 
 from bot.frozen import frozen
@@ -148,22 +148,17 @@ def _bare(items: Sequence[str]) -> Items:
 
 def _without_marks(items: Sequence[str]) -> Items:
     marks = [mark for item in items if (mark := _MARK.match(item))]
-    if (
-        len(items) < 2
-        or len(marks) < len(items)
-        or not _in_order([mark[1] or mark[2].lower() for mark in marks])
-    ):
+    signs = [mark[1] or mark[2].lower() for mark in marks]
+    if len(items) < 2 or len(marks) < len(items) or not _in_order(signs):
         return tuple(items)
     return tuple(filter(None, (item[mark.end() :].strip() for item, mark in zip(items, marks, strict=True))))
 
 
 def _in_order(marks: Sequence[str]) -> bool:
     """Whether they are all the same, or count from one or from a."""
-    counted: tuple[Callable[[int], str], ...] = (str, lambda number: chr(ord("a") + number - 1))
-    numbers = range(1, len(marks) + 1)
-    return (marks[0] in _BULLETS and len(set(marks)) == 1) or any(
-        list(marks) == list(map(count, numbers)) for count in counted
-    )
+    places = range(len(marks))
+    counted = [str(place + 1) for place in places], [chr(ord("a") + place) for place in places]
+    return (marks[0] in _BULLETS and len(set(marks)) == 1) or [*marks] in counted
 
 
 def _with_veils(text: str) -> str:

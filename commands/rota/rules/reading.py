@@ -46,7 +46,8 @@ def read_role(typed: str) -> str:
 def meant(typed: str) -> str:
     """The role as rotations spell it: `chair` is the facilitator, however it is written."""
     folded = typed.casefold()
-    is_ours = any(each == FACILITATOR or each in ROLE_WORDS for each in (folded, *in_english(folded)))
+    words = (folded, *in_english(folded))
+    is_ours = FACILITATOR in words or Role.FACILITATOR in map(ROLE_WORDS.get, words)
     return FACILITATOR if is_ours else typed
 
 
