@@ -18,13 +18,15 @@ from bot.text.vocabulary import in_english, pattern, spellings
 FACILITATOR: Final = "facilitator"
 _OF_SEATS: Final = frozenset(role.value for role in Role if role is not Role.FACILITATOR)
 _SHORT_ID: Final = r"([a-z][-\s]?)?[0-9]+"
-_AROUND_ROLE: Final = r"^(?:(?:{a}|an|{the}|our|rotating|rota|{rotation}|{for}|{of}) )+| (?:rota|{rotation})$"
+_AROUND_ROLE: Final = (
+    r"^(?:(?:{a}|an|{the}|our|rotating|rota|{rotation}|{for}|{of}|{please}) )+| (?:rota|{rotation})$"
+)
 """No part of its name: `a scribe rotation`."""
 
 
 def read_role(typed: str) -> str:
     """The role; `chair` is the facilitator. Raises Misread for a role that no turn can give."""
-    words = " ".join(typed.split())
+    words = " ".join(typed.split()).strip(",;:.-– ") or typed
     words = pattern(_AROUND_ROLE).sub("", words) or words
     folded = words.casefold()
     if folded in _OF_SEATS:
@@ -44,7 +46,8 @@ def read_role(typed: str) -> str:
 def meant(typed: str) -> str:
     """The role as rotations spell it: `chair` is the facilitator, however it is written."""
     folded = typed.casefold()
-    is_ours = any(each == FACILITATOR or each in ROLE_WORDS for each in (folded, *in_english(folded)))
+    words = (folded, *in_english(folded))
+    is_ours = FACILITATOR in words or Role.FACILITATOR in map(ROLE_WORDS.get, words)
     return FACILITATOR if is_ours else typed
 
 
