@@ -20,7 +20,7 @@ from typing import Final
 
 from bot.commands import Choice, Flag, Lines, Many, Person, Record
 from bot.frozen import frozen
-from bot.moments.checks import is_time
+from bot.moments.checks import is_misspelt_date, is_time
 from bot.parse.corrections import (
     belongs_nowhere,
     misnamed,
@@ -346,11 +346,11 @@ class _Line:
             self._placer.unsure |= lacks_text and takes_text(param) and len(words) > 1
             given[param.name] = joined(words[:taken])
             return taken
-        is_last_item = takes_items(param) and any(map(is_time, read_list(joined(words)).items[1:][-1:]))
+        last = read_list(joined(words)).items[1:][-1:] if takes_items(param) else ()
+        is_last_item = any(is_time(item) or is_misspelt_date(item) for item in last)
         self._placer.unsure |= is_last_item  # `parts: Week 1, Week 2`
-        if lacks_text or is_last_item:
-            given[param.name] = sentence(words)
-        else:
+        given[param.name] = sentence(words)
+        if not (lacks_text or is_last_item):
             self._take_sentence(param, words, first=False)
         return len(words)
 
@@ -568,12 +568,9 @@ def _joints(words: Sequence[Word]) -> list[str]:
     """The last word before each named value, and the first one behind it."""
     if not any(word.name for word in words):
         return []
-    parts = [[*group] for is_loose, group in groupby(words, _is_loose) if is_loose]
+    runs = groupby(words, lambda word: not (word.name or word.quoted))
+    parts = [[*group] for is_loose, group in runs if is_loose]
     return [f"{before[-1].text} {after[0].text}" for before, after in pairwise(parts)]
-
-
-def _is_loose(word: Word) -> bool:
-    return not (word.name or word.quoted)
 
 
 def _is_numbered(param: Param, numbered: Collection[str]) -> bool:
