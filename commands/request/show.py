@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
+from dataclasses import replace
 from itertools import islice
 
 from bot.blocks import Block, Button, Paragraph, button
@@ -15,7 +16,7 @@ from bot.parse.spec import spec_of
 from bot.reports import Item, ReportContext, Section
 from bot.rights import can_use
 from bot.text import Text, verbatim
-from bot.text.phrases import of_group
+from bot.text.phrases import lines, of_group
 from commands.request import views
 from commands.request.commands import Ask, List, Show
 from commands.request.lookup import read, reading
@@ -142,7 +143,10 @@ def _need(call: Call[Session], request: OwnRequest) -> Need | None:
     # Somebody may facilitate in two of its groups.
     key = request.key if owes or judges else f"{request.key} {group_id}"
     names = owes and not request.is_unknown
-    return Need(of_group(elsewhere, text), shown, due=due, names=names, key=key)
+    # On a page its title stands above. Who has to answer reads the whole text all the same.
+    below = text if owes or is_offered else lines(views.step_line(seen, last), views.status(seen))
+    listed = replace(views.entry(seen), text=of_group(elsewhere, below)) if request.is_theirs else None
+    return Need(of_group(elsewhere, text), shown, due=due, names=names, key=key, entry=listed)
 
 
 def answers(context: ReportContext[Session]) -> Iterable[News]:

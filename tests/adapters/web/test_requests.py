@@ -50,6 +50,9 @@ async def test_all_three_pages_tell_the_same(site: Site) -> None:
     await world.passes(days=4)
     letter = to_kaja(site, "Council asks: Propose rules for closed names")
     assert "Drafting team passed it on. To: Advisers. You know the law" in " ".join(text_of(letter).split())
+    home = await kaja.reads("/advisers")
+    assert home.text.count('href="/advisers/Q-1"') == 1, "what waits has its link, and is not listed again"
+    assert home.text.index('href="/advisers/Q-1"') < home.text.index("Ask members")
     posted = await kaja.presses("Ask members", await kaja.reads(link_in(letter)))
     assert "The result goes back by itself" in posted.said
     await kaja.presses("Agree", await kaja.reads("/advisers/P-1"))
