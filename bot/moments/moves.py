@@ -13,7 +13,7 @@ from bot.frozen import frozen
 from bot.moments.checks import is_clear, is_date, lacks_day
 from bot.moments.lengths import in_units, span_in
 from bot.moments.periods import Period, read_period
-from bot.moments.phrases import read_moment
+from bot.moments.phrases import NIGHT, read_moment
 from bot.moments.spans import Span
 from bot.moments.values import Ambiguous, Purpose
 from bot.moments.zones import local, rules_of, weekend
@@ -152,7 +152,8 @@ class Move:
         if self.present <= self.now:
             yield typed  # Nothing of it is left to keep.
         elif lacks_day(typed):
-            yield f"{self._wall:%Y-%m-%d} {typed}"
+            hours = (typed, f"{typed}pm") if re.fullmatch(NIGHT, typed) else (typed,)
+            yield from (f"{self._wall:%Y-%m-%d} {hour}" for hour in hours)
         elif whole and whole[1] and self.purpose is Purpose.START:
             yield self._next(whole[1])
         elif any(re.search(_FROM_NOW, each) for each in wordings) and not re.search("(?i)next", typed):
