@@ -19,4 +19,6 @@ async def test_five_years_cost_an_inbox_a_vote_the_pinned_card_and_pages_nothing
     young, old = await measure_age(tmp_path)
     grown = {name: old[name] / young[name] for name in young}
     assert grown.pop("card of a meeting") <= 3, "it looks through old topics for those that were not reached"
-    assert all(ratio <= MOST for ratio in grown.values()), {name: (young[name], old[name]) for name in young}
+    assert all(ratio <= MOST for ratio in grown.values()), {
+        n: (young[n], old[n]) for n in grown if grown[n] > MOST
+    }

@@ -37,6 +37,7 @@ async def test_five_thousand_people_vote_and_nobody_pressed_join(town: Town) -> 
     people = [Somebody(discord, f"p{number}", str(710000000000000000 + number)) for number in range(PRESSES)]
     for somebody, role in zip(people, cycle(roles.values()), strict=False):
         discord.roles[somebody.number] = [role]
+        discord.people[somebody.number] = somebody.user  # The look at who is here may come after their press.
     first = await people[0].presses("Yes", card)
     assert "You voted **yes**. You represent: delegates." in first.text
     discord.checks = False  # It takes longer than all the rest, and they are alike.
