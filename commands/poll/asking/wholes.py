@@ -59,14 +59,16 @@ def follow(tx: Session, whole_id: int) -> None:
             polls.change(tx, part_id, roll=roll_as_json(tuple(sizes.values())))
 
 
-def check_who_finished(call: Call[Session], whole: Poll, after_seat: int = 0) -> None:
-    """A part was cancelled, or votes on it count again. So some people may have voted on all parts now."""
+def check_who_finished(call: Call[Session], whole: Poll, after_seat: int | None = None) -> None:
+    """A part was cancelled, or votes on it count again. So some people may have voted on all parts now. If they are
+    many, timers look, each `after_seat` of the one before: the command has done enough."""
     tx, most = call.tx, VOTES_AT_ONCE // whole.parts
-    seats = parts.unfinished(tx, whole.id, after_seat, most)
-    if seats:
+    seats = parts.unfinished(tx, whole.id, after_seat or 0, most)
+    is_put_off = after_seat is None and len(seats) == most
+    if seats and not is_put_off:
         parts.finish(tx, whole.id, rules_of(whole).assents, seats[0], seats[-1])
     if len(seats) == most:
-        polls.change(tx, whole.id, checked_seat=seats[-1])
+        polls.change(tx, whole.id, checked_seat=0 if is_put_off else seats[-1])
         outbox.cancel_timers(tx, Check.path, whole.key)  # The one that runs may be due at the same moment.
         outbox.add_timer(tx, Check.path, whole.key, call.at)
 

@@ -131,7 +131,7 @@ async def test_a_mailing_list_is_added_and_removed_by_forms(site: Site) -> None:
     await sends(hana, "Ask this address", wrong, home="gauges@lists.example.org")
     await site.world.passes(minutes=1)
     (letter,) = (each for each in site.letters.take() if each["To"] == "gauges@lists.example.org")
-    (link,) = re.findall(r"http\S+group\.allow\?code=(\w+)", text_of(letter))
+    (link,) = re.findall(r"http\S+group\.allow\?code=([\w-]+)", text_of(letter))
     allowed = await sends(hana, "Allow", await hana.reads(f"/ask/group.allow?code={link}"), code=link)
     assert "Added: gauges@lists.example.org." in allowed.said
     listed = await channels()
