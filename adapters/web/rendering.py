@@ -227,7 +227,8 @@ class Renderer:
         elif not entry.buttons:
             day = self.say(Text("{day}", day=Day(entry.on or entry.at)))
             parts.insert(0, f'<p class="id"><bdi>{escape(entry.id)}</bdi> · {day}</p>')
-        parts.append(f"<p>{self.say(entry.text)}</p>")
+        if text := self.say(entry.text):
+            parts.append(f"<p>{text}</p>")
         match entry.buttons:
             case (Button(style=Style.PRIMARY) as only,) if to:
                 parts.append(

@@ -213,7 +213,11 @@ def question(whole: Decision, history: History, now: Progress, elsewhere: str) -
         )
     else:
         asks = Text("{state}. What changed?", state=LABELS[now.state])
-    return Need(of_group(elsewhere, lines(Text("{title}", title=Bold(whole.question)), asks)), tuple(offered))
+    return Need(
+        of_group(elsewhere, lines(Text("{title}", title=Bold(whole.question)), asks)),
+        tuple(offered),
+        page=whole.short,
+    )
 
 
 def _yes(whole: Decision, finished: Sequence[str]) -> tuple[Button, ...]:

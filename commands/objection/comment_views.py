@@ -7,7 +7,7 @@ from urllib.parse import urlencode
 
 from bot import blocks
 from bot.addresses import ChannelRef, MessageRef
-from bot.blocks import Area, Block, Button, Buttons, Divider, Heading, Paragraph
+from bot.blocks import Area, Block, Button, Buttons, Divider, Entry, Heading, Paragraph
 from bot.commands import Need
 from bot.people import Group
 from bot.text import Bold, Link, Plural, Text, Words, verbatim
@@ -152,7 +152,8 @@ def to_resolve(comment: Objection) -> Need:
     push = Text("Your comment has an answer: {question}", question=comment.question)
     if comment.unconfirmed:
         text = lines(Text("This came by e-mail in your name. If it is not yours, withdraw it."), text)
-    return Need(text, says(comment), names=True, key=comment.key, push=push)
+    listed = Entry(comment.short, verbatim(comment.question), text, comment.closes_at)
+    return Need(text, says(comment), names=True, key=comment.key, push=push, entry=listed)
 
 
 # To the person who did it

@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 
 from bot import blocks
 from bot.addresses import MessageRef
-from bot.blocks import Block, Button, Buttons, Heading, Paragraph, Select, select
+from bot.blocks import Block, Button, Buttons, Entry, Heading, Paragraph, Select, select
 from bot.commands import Need
 from bot.offers import VOTE
 from bot.text import Bold, Code, Plural, Text, Usual, Words, listing, verbatim
@@ -191,7 +191,8 @@ def _vote(answers: tuple[Button, ...]) -> tuple[Block, ...]:
 
 
 def _need(objection: Objection, text: Words, *buttons: Button) -> Need:
-    return Need(text, buttons, due=objection.closes_at, names=True, key=objection.key)
+    listed = Entry(objection.short, verbatim(objection.question), text, objection.closes_at)
+    return Need(text, buttons, due=objection.closes_at, names=True, key=objection.key, entry=listed)
 
 
 def _details(objection: Objection) -> Button:
@@ -202,7 +203,7 @@ def several_to_answer(whole: Poll, number: int) -> Need:
     """Objections to parts of one text are one thing."""
     text = Plural("{n} objection waits for an answer:", "{n} objections wait for an answer:", n=number)
     show = poll_button(whole, Text("Show objections"), "poll show", part="objections")
-    return Need(labelled(text, whole.question), (show,), due=whole.closes_at)
+    return Need(labelled(text, whole.question), (show,), due=whole.closes_at, page=whole.short)
 
 
 def to_answer(objection: Objection) -> Need:

@@ -90,6 +90,18 @@ async def test_what_comes_first_on_each_page(site: Site) -> None:
     assert "A slip?" not in decisions
 
 
+async def test_an_answer_and_a_decision_that_wait_lead_to_their_pages(site: Site) -> None:
+    coastal = await started(site)
+    await at_work(coastal)
+    hana, luz = coastal.hana, coastal.members["luz"]
+    assert f'<p class="title"><a href="{AT}/O-1">' in (await luz.reads(AT)).text
+
+    review = await hana.reads(f"{AT}/ask/decision.review")
+    await sends(hana, "Save", review, decision="D-2", when="in 2 days")
+    await site.world.passes(days=3)
+    assert f'<p class="title"><a href="{AT}/D-2"><strong>Review this decision:' in (await hana.reads(AT)).text
+
+
 async def test_a_link_leads_on_to_the_pages_of_a_private_group(site: Site) -> None:
     coastal = await started(site)
     femi, forwarded = site.visitor(), site.visitor()
