@@ -31,7 +31,7 @@ def show(call: Call[Session]) -> Reply:
         [need for need in call.registry.waiting(call) if need.group in (group.id, None)] if is_home else []
     )
     waiting = [need.on_page(call.at) for need in needs[:WAITING]]
-    blocks, rows, links = _parts(call, {entry.id for entry in waiting})
+    blocks, rows, links = _parts(call, {need.entry.id for need in needs[:WAITING] if need.entry})
     facts = Facts(tuple({**dict(_facts(call)), **dict(rows)}.items()))
     beside = Heading(Text("Who we are"), Area.BESIDE)
     purpose = (Paragraph(verbatim(about)),) if about else ()
