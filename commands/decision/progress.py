@@ -340,7 +340,7 @@ def carried_out(context: ReportContext[Session]) -> Iterable[Item]:
 
 
 def summary(context: ReportContext[Session]) -> Iterable[Item]:
-    """What was set aside on appeal is no decision any more."""
+    """The decisions of the period, in numbers. Outcomes that were set aside on appeal do not count."""
     every = [each for each in _in_period(context) if each[1].adopted is not None]
     new = [(history, then) for decision, _, history, then in every if decision.decided_at > context.since]
     in_force, declined = (

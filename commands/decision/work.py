@@ -139,7 +139,7 @@ class Progress:
     late: tuple[tuple[str, Action], ...] = ()
     """Open actions that are late, each with its part. One for all parts has `WHOLE`."""
     updated_at: datetime | None = None
-    """When a facilitator last said something, also that there is nothing new."""
+    """When a facilitator last followed it up. **Nothing new** counts, too."""
     note: str = ""
     """What they wrote then."""
 

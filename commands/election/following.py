@@ -98,7 +98,7 @@ def _tell_coordinators(call: Call[Session]) -> None:
 
 
 def members_changed(call: Call[Session], event: MemberLeft | MembersChanged | MembersRemoved) -> None:
-    """A card may name somebody who is not here any more, and a place may be free."""
+    """Members came or left. A card may name one who left, and their place may be free."""
     changed: Sequence[int] = (event.participant,) if isinstance(event, MemberLeft) else event.participants
     for election in elections.current(call.tx, call.group.id, call.at):
         if any(each.participant in changed for each in elections.candidates(call.tx, election.id)):

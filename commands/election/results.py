@@ -133,7 +133,7 @@ def _give_places(call: Call[Session], event: asking.ConsequenceDue, election: El
 
 
 def _counted_at(election: Election, at: datetime) -> datetime:
-    """Members whose terms end with the result take no place any more."""
+    """The moment at which free places are counted. The result ends some terms, so those places count as free."""
     return at + terms.SOON if election.gives is Role.MEMBER else at
 
 
