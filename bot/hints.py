@@ -2,23 +2,30 @@
 
 from __future__ import annotations
 
+import re
+from collections.abc import Sequence
 from dataclasses import replace
+from typing import Final
 
 from bot.addresses import AccountRef
-from bot.blocks import Button, Buttons, Paragraph
+from bot.blocks import Block, Button, Buttons, Paragraph
 from bot.boundary import Answer, Door, Reply
 from bot.feature import Call
+from bot.guesses import next_things, with_buttons
 from bot.offers import EDIT, YES
 from bot.parse import drafts
 from bot.parse.argument_parser import place_words
 from bot.parse.command_names import is_record
 from bot.parse.spec import spec_of
 from bot.parse.tokenizer import LETTERED, split_words
-from bot.parse.word_kinds import bare, joined, moves, takes_people, takes_text, takes_time
+from bot.parse.word_kinds import bare, joined, looks_like_name, moves, takes_people, takes_text, takes_time
 from bot.ports import T
 from bot.ready import PreparedCommand
 from bot.refusals import NotUnderstood, Refusal, Why, WindowNeeded, use_a_button
 from bot.text import Text
+
+_FEW: Final = 2
+"""Words that are no sentence yet."""
 
 
 def can_be_edited(reply: Reply, ready: PreparedCommand[T]) -> bool:
@@ -36,14 +43,35 @@ def with_edit_buttons(call: Call[T], reply: Reply, ready: PreparedCommand[T]) ->
         buttons.append(Button(label, YES, values))
     if not buttons or fault.edits:
         buttons.append(Button(Text("Edit"), EDIT, (("draft", drafts.keep(call, spec, ready.given)),)))
-    return replace(reply, blocks=(*reply.blocks, Buttons(tuple(buttons))))
+    reply = with_typed(call, reply, ready.given["text"]) if ready.given.get("text") else reply
+    return replace(
+        reply, blocks=(*reply.blocks, Buttons(tuple(buttons)), *_what_is_there(call, reply, ready))
+    )
+
+
+def _what_is_there(call: Call[T], reply: Reply, ready: PreparedCommand[T]) -> Sequence[Block]:
+    """Where words fit nothing and we have no idea, the thing that they may be about: `rota show the list`."""
+    spec, words = ready.spec, ready.words
+    kind = spec.command.makes or spec.path.partition(" ")[0]
+    is_begun = spec.command.makes or ready.request.line.lstrip("/ ").lower().startswith(f"{kind} ")
+    if not (is_begun and words and kind in call.registry.records and call.seat_or_none):
+        return ()
+    unfit = "".join(ready.given.get(each.field, "") for each in reply.faults)
+    has_idea = any(each.answers for each in reply.faults) or re.search(r"\d", unfit)
+    if has_idea or (spec.command.makes and any(word.quoted and not word.name for word in words)):
+        return ()
+    things = next_things(call, kind)
+    return with_buttons(call, kind, [each for each in things if each.value in ready.given.values()] or things)
 
 
 def misread(refusal: Refusal, ready: PreparedCommand[T]) -> NotUnderstood | None:
     """`rota pause` names no rotation "pause": the words were only guessed to be a name. None: the refusal is right."""
-    spec, words, line = ready.spec, ready.words, ready.request.line.lower()
+    spec, words, line, given = ready.spec, ready.words, ready.request.line.lower(), ready.given.get
     noun = spec.path.partition(" ")[0]
-    is_guess = spec.is_about_thing and f"{noun} " in line and spec.path not in line
+    is_loose = (
+        (ready.is_loose or ready.guessed) and refusal.why is Why.NOT_ALLOWED and not refusal.buttons
+    )  # `cancel me`
+    is_guess = spec.is_about_thing and f"{noun} " in line and (spec.path not in line or is_loose)
     has_id = bool(words) and LETTERED.fullmatch(words[0].text) is not None
     talk = words[has_id:]
     if not is_guess or not talk or bare(talk, mentions=False) != talk:
@@ -54,23 +82,52 @@ def misread(refusal: Refusal, ready: PreparedCommand[T]) -> NotUnderstood | None
         is_own = is_record(spec.positional[0], noun) and is_left_over
         return NotUnderstood(refusal, joined(talk), noun, words[0].text) if is_own else None
     people = [
-        each.name for each in spec.params_that(takes_people) if ready.given.get(each.name, "")[:1].islower()
+        each.name for each in spec.params_that(takes_people) if not looks_like_name(given(each.name, "A"))
     ]
     unplaced = ("", *(each.name for each in spec.positional if not takes_time(each) and not takes_text(each)))
     is_misplaced = any(
         each.field in people or (each.field in unplaced and not each.answers) for each in refusal.faults
     )
-    leads_nowhere = ready.guessed and ready.missing and not (refusal.faults or refusal.buttons)
-    return NotUnderstood(refusal, typed, noun) if is_misplaced or is_left_over or leads_nowhere else None
+    leads_nowhere = ready.guessed and (ready.missing or refusal.why is Why.NOT_FOUND)
+    leads_nowhere = leads_nowhere and not (refusal.faults or refusal.buttons)
+    return (
+        NotUnderstood(refusal, typed, noun)
+        if is_misplaced or is_left_over or leads_nowhere or is_loose
+        else None
+    )
 
 
 def new_instead(call: Call[T], ready: PreparedCommand[T]) -> WindowNeeded | None:
-    """`meet friday 10:00, not 11:00` moves a meeting. Where there is none, the window of the command that was typed."""
+    """A line seems to be about a thing, and there is none. Then its words may be for a new one, whose window opens:
+    `meet friday 10:00, not 11:00`, `objection answer times are not defined`."""
     name, _, rest = ready.request.line.strip().removeprefix("/").partition(" ")
-    for handler in call.registry.commands.values() if ready.spec.params_that(moves) else ():
-        if handler.command.short == name.lower() and not (spec := spec_of(handler.command)).is_about_thing:
+    is_sentence = len(ready.words) > _FEW and bare(ready.words) == ready.words
+    for spec in (spec_of(each.command) for each in call.registry.commands.values() if each.command.short):
+        if ready.spec.params_that(moves) and spec.command.short == name.lower() and not spec.is_about_thing:
             return WindowNeeded(spec.path, place_words(spec, split_words(rest)).given)
+        is_other = spec is not ready.spec and spec.path.startswith(f"{name.lower()} ")
+        if is_sentence and is_other and any(each.name == "text" for each in spec.positional[1:]):
+            return WindowNeeded(spec.path, {"text": rest})
     return None
+
+
+def with_typed(call: Call[T], reply: Reply, typed: str) -> Reply:
+    """Each button that asks for a text opens its window with what was `typed`: **Add note**, **Answer**."""
+
+    def filled(button: Button) -> Button:
+        handler, given = call.registry.commands.get(button.path), dict(button.values)
+        spec = spec_of(handler.command) if handler else None
+        if spec is None or "text" in given or all(each.name != "text" for each in spec.positional):
+            return button
+        pressed = replace(call, request=replace(call.request, door=Door.PRESS, draft=""))
+        draft = drafts.keep(pressed, spec, {**given, "text": typed})
+        return replace(button, path=EDIT, values=(("draft", draft),))
+
+    blocks = (
+        replace(each, buttons=tuple(map(filled, each.buttons))) if isinstance(each, Buttons) else each
+        for each in reply.blocks
+    )
+    return replace(reply, blocks=tuple(blocks))
 
 
 def with_thing(unknown: NotUnderstood, shown: Answer) -> Reply | None:
@@ -78,5 +135,7 @@ def with_thing(unknown: NotUnderstood, shown: Answer) -> Reply | None:
     cannot be `shown`."""
     if not isinstance(shown, Reply) or shown.why not in (None, Why.INCOMPLETE):
         return None
-    text = use_a_button(unknown.typed)
-    return Reply((Paragraph(text), *shown.blocks), Why.UNKNOWN_COMMAND, reader=shown.reader)
+    text, why = use_a_button(unknown.typed), Why.UNKNOWN_COMMAND
+    if unknown.why is Why.NOT_ALLOWED:
+        text, why = Text("{why}", why=unknown.text), unknown.why
+    return Reply((Paragraph(text), *shown.blocks), why, reader=shown.reader)

@@ -33,7 +33,6 @@ from bot.parse.doubtful_dates import dated_text, with_end
 from bot.parse.free_words import WordPlacer
 from bot.parse.lists import read_list
 from bot.parse.spec import GROUP, Param, Spec, is_name
-from bot.parse.synonyms import FILLERS
 from bot.parse.text_ends import TextTrimmer
 from bot.parse.tokenizer import LETTERED, SHORT_ID, Word, join_list
 from bot.parse.word_kinds import (
@@ -100,7 +99,7 @@ def place_words(spec: Spec, words: Sequence[Word], numbered: Collection[str] = (
         return placed
     given = {**placed.given, "text": dated.text}
     if dated.question is None:
-        return replace(placed, given=given, unsure=placed.unsure or dated.is_torn)
+        return replace(placed, given=given)
     given.pop(dated.question.field, None)
     return replace(placed, given=given, faults=[*placed.faults, dated.question])
 
@@ -421,8 +420,7 @@ class _Line:
         if text is not None and loose:
             loose = self._take_text(text, loose)
             if self._spec.params_that(takes_rhythm) and text.name not in CONTENT:  # `host weekly from may`
-                name = self._given.get(text.name, "")
-                self._placer.unsure |= name not in typed or name in FILLERS
+                self._placer.unsure |= self._given.get(text.name, "") not in typed
         left = self._placer.place(loose)
         if left and (needed := self._needed(with_ids=text is None)) is not None and needed is not text:
             self._given[needed.name], left = joined(left), []  # It does not fit, and is told so.

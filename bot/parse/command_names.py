@@ -79,8 +79,8 @@ class CommandNames:
 
     def _near(self, noun: str, name: str) -> list[str]:
         """The path that a misspelt word behind a noun means, if any: `shwo`, but not `shall`."""
-        if " " in spelt_out(name):
-            return []  # `dont`, `whos`
+        if " " in spelt_out(name) or name in VERBS:
+            return []  # `dont`, `whos`, and `edit` is no slip of `exit`.
         verbs = self._verbs_of(noun)
         near = _slip_of(name, verbs)
         if not near and len(name) >= _SHORTEST and name.isalpha():

@@ -71,8 +71,6 @@ class DatedText:
     text: str
     question: Fault | None = None
     """Which of several dates is meant."""
-    is_torn: bool = False
-    """The date may belong to the text."""
 
 
 def dated_text(spec: Spec, words: Sequence[Word], given: Mapping[str, str]) -> DatedText | None:
@@ -97,7 +95,7 @@ def dated_text(spec: Spec, words: Sequence[Word], given: Mapping[str, str]) -> D
         return DatedText(rest, Fault(when.name, question, ((verbatim(whole), whole),)))
     is_clear = not is_joined and is_own != any(each.partition(" ")[0].casefold() in _OWN for each in others)
     if not typed or not others or not rest or is_clear:
-        return DatedText(text, is_torn=bool(typed) and text.rpartition(" ")[2].casefold() in _TORN)
+        return DatedText(text)
     return DatedText(rest, _which(when, [*others, pattern(_AND_LAST).sub("", typed)]))
 
 

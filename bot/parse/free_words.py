@@ -70,7 +70,7 @@ _BALLOT: Final = one_of("ballot vote votes voting poll")
 KNOWN: Final[dict[str, Callable[[str], object]]] = {
     "language": known_language,
     "zone": chosen_zone,
-    "link": re.compile(r"https?://\S+").fullmatch,
+    "link": re.compile(r"(?i)https?://\S+").fullmatch,
 }
 """Parameters whose values are known by themselves: `/settings français`."""
 _VEILS: Final = {ord(sign): 0xE010 + place for place, sign in enumerate(" ,;|/.)")}

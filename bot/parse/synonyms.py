@@ -15,8 +15,9 @@ from bot.text.vocabulary import EnglishWords, in_english, infinitives, one_of, s
 _VERBS: Final = (
     ("open add create raise", "new create make start begin open add post ask raise file launch publish write invite"),
     ("withdraw drop cancel remove end erase", ("delete del remove rm cancel withdraw drop erase discard scrap trash"
-     " abort kill kick abandon retract revoke stop")),
+     " abort kill kick abandon retract revoke stop clear")),
     ("close done end", "close end finish finished stop complete completed resolve resolved done tick check"),
+    ("undo strike", "undo strike scratch"),
     ("reopen", "undone uncheck unfinish restart reactivate"),
     ("amend edit set", "edit change update modify rename reword rephrase correct settings config"),
     ("role", "set make appoint promote demote change"),
@@ -78,24 +79,25 @@ _FIRST: Final = (
     ("meeting move longer", "meeting extend, meeting prolong, extend meeting"),
     ("meeting move earlier", "meeting bring forward, meeting move up"),
     ("meeting move shorter", "meeting shorten"),
-    ("meeting edit", "meeting make it, meeting shorten to, meeting extend to"),
+    ("meeting edit", "meeting make it, meeting edit make it, meeting shorten to, meeting extend to"),
     ("meeting edit until", "meeting extend until, meeting extend till"),
-    ("meeting topic", "topic, add topic, agenda add, meeting add topic, meeting agenda add"),
+    ("meeting topic", "topic, add topic, agenda add, meeting add topic, meeting agenda add, meeting agenda+"),
     ("meeting topic remove", ("remove topic, agenda remove, meeting remove topic, meeting delete topic,"
-     " meeting cancel topic, meeting drop topic")),
+     " meeting cancel topic, meeting drop topic, meeting agenda-")),
     ("meeting take end", ("end meeting, close meeting, finish meeting, meeting end, meeting over, meeting close,"
-     " meeting adjourn, meeting adjourned, meeting wrap up")),
+     " meeting finish, meeting adjourn, meeting adjourned, meeting wrap up")),
     ("meeting speak cancel", ("lower hand, meeting lower hand, meeting lower my hand, meeting hand down, q-,"
      " meeting q-")),
     ("meeting come here", "i am here, i was there, present+, meeting here"),
     ("call", "call for, call consensus, propose, proposal, consensus"),
-    ("action add", "task, todo, issue, card"),
+    ("action add", "task, todo, issue, card, meeting action"),
     ("action list me", "action mine, actions mine, my actions, my tasks"),
     ("action", "remind @"),  # Nobody is reminded for somebody else.
     ("undo", "poll undo, action undo"),
     ("object", "block, veto, opposition"),
     ("objection sign", "objection agree with"),
-    ("meeting edit link", "meeting new link"),
+    ("meeting edit link", "meeting new link, meeting link is"),
+    ("meeting edit about:", "meeting rename to, meeting rename it to"),
     ("object none", "objection no objection, no objection"),
     ("object kind:comment", "comment, comment on, concern"),
     ("outcome", "declare outcome, declare result"),
@@ -165,7 +167,6 @@ FILLERS: Final = POLITE | one_of("ok okay fine now then it that with me again ev
 BEGINS_REASON: Final = one_of("no not nobody because since too already sorry obsolete duplicate we i")
 """Behind a verb they say why, and name nothing."""
 LATE: Final = r"(?:(?:i|i['’]?(?:ll|m)|am|will|may|might|be|running|a|bit|little|\d+ ?(?:min\w*)?) )*late\b.*"
-VERB_AS_NOUN: Final = r"objection (?!raise)\w+ (?:of (?![op]-?\d)|(?:[\d.]+ )?(?:is|are|has|does|seems) )"
 LITTLE_WORDS: Final = one_of("a an the my our me all")
 """Words between a verb and its thing."""
 _OURS: Final = {word: ours for ours, words in _FIRST for word in words.split(", ")}

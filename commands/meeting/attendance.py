@@ -53,7 +53,7 @@ def _answer_for(call: Call[Session], meeting: Meeting, answer: Answer, who: Name
     tx, (number, name) = call.tx, who_is_meant(call, meeting, who)
     if meeting.state == meetings.PLANNED:
         meetings.answer(tx, meeting, number, answer.value, None)
-        return Reply(views.answered(meeting, answer))
+        return Reply(views.answered(meeting, answer, name))
     if answer is Answer.CAN:
         raise Refusal(Text("It has begun. Say that you are there."), buttons=views.say_here(meeting))
     if answer is Answer.CANNOT:

@@ -2,14 +2,17 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Sequence
-from datetime import date, datetime
+from datetime import date, datetime, timedelta
 from typing import Final
 
 from bot.boundary import Reply, View
 from bot.feature import Call, MessageContext
 from bot.links import bad_link, is_link
 from bot.moments.checks import is_date
+from bot.moments.periods import Period
+from bot.moments.phrases import NIGHT
 from bot.moments.rules import Freq
 from bot.moments.zones import local, rules_of
 from bot.parse.schedule import Schedule
@@ -35,6 +38,12 @@ def must_have_hour(call: Call[Session], schedule: Schedule) -> None:
     """A meeting begins at an hour, and once a day at most. Raises Refusal."""
     if schedule.rhythm is not None and schedule.rhythm.parts.freq is Freq.HOURLY:
         raise malformed("when", Text("A meeting comes once a day at most."))
+    if call.request.line and re.search(rf" {NIGHT}$", schedule.typed):  # `tomorrow 2:30`
+        hours = (schedule.due + timedelta(hours=12), schedule.due)
+        answers = ((Text("{at}", at=At(at)), str(Period(at.isoformat(), schedule.minutes))) for at in hours)
+        raise malformed(
+            "when", Text("Which one do you mean?"), *([] if schedule.rhythm else answers), edits=True
+        )
     if not schedule.exact:
         _must_be_one_moment(call, schedule.due)
         if not is_date(f"{schedule.typed} 14:00"):  # `in the morning`, `next week`

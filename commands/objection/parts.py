@@ -16,10 +16,10 @@ from storage.session import Session
 
 
 def part_named(call: Call[Session], whole: Poll, typed: str) -> Poll:
-    """The part with this number, as the caller sees it. Raises Refusal, which asks for it."""
+    """The part with this number or title, as the caller sees it. Raises Refusal, which asks for it."""
     every = polls.parts(call.tx, whole.id, call.person.id)
     number = typed.strip().casefold().removeprefix(f"{whole.short.casefold()}.")
-    found = next((part for part in every if part.part == number), None)
+    found = next((part for part in every if number in (part.part, part.question.casefold())), None)
     if found is None:
         wrong = Text("There is no part {part} here.", part=typed)
         raise malformed("part", wrong if typed else Text("Which part do you mean?"))

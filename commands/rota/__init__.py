@@ -14,7 +14,7 @@ feature = Feature[Session](
     name="rota",
     about=Text("rotation: who facilitates, and when"),
     commands=(
-        Handler(commands.Create, create.create, window=create.window),
+        Handler(commands.Create, create.create, window=create.window, understands=create.must_not_be_change),
         Handler(commands.Show, show.show),
         Handler(commands.Next, show.show_next),
         Handler(commands.Confirm, turns.confirm, {"turn": turns.may_answer}),

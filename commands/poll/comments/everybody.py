@@ -13,6 +13,7 @@ from bot.ports import Web
 from bot.refusals import Refusal
 from bot.text import Day, Text, verbatim
 from commands.poll import managing
+from commands.poll.comments import guests
 from commands.poll.details import details_of
 from commands.poll.values import Details, State
 from commands.poll.views import everybody as views
@@ -101,6 +102,7 @@ def _signatories(call: Call[Session], details: Details) -> Iterable[Block]:
             ),
         )
     elif poll.state == State.OPEN:
-        signing = (Buttons((letters.sign_button(poll),)),)
+        has_signed = signatures.of_participant(tx, poll.id, guests.own_number(call) or 0) is not None
+        signing = (Buttons((letters.sign_button(poll), *letters.take_back(poll, has_signed=has_signed))),)
     removed = letters.removed(signatures.removals(tx, poll.group_id, poll.short))
     return *signing, *letters.listed(organisations, people, more), *removed

@@ -78,9 +78,13 @@ def has_changed(poll: Poll) -> Refusal:
     )
 
 
+def take_back(poll: Poll, *, has_signed: bool) -> tuple[Button, ...]:
+    return (button(poll, Text("Take back"), "poll sign", whom="nobody"),) if has_signed else ()
+
+
 def not_understood(poll: Poll, typed: str, *, has_signed: bool) -> Refusal:
     """All that can be done with a letter, to somebody who typed a sentence in place of a name."""
-    back = (button(poll, Text("Take back"), "poll sign", whom="nobody"),) if has_signed else ()
+    back = take_back(poll, has_signed=has_signed)
     buttons = (sign_button(poll), *back, button(poll, Text("Read letter"), "poll show"))
     return Refusal(use_a_button(typed), Why.MALFORMED, buttons=buttons)
 
