@@ -5,14 +5,9 @@ from __future__ import annotations
 from datetime import datetime
 
 from bot.feature import Call
-from bot.moments.zones import local, rules_of
+from bot.moments.zones import is_whole_day, local, rules_of
 from bot.ports import T
 from bot.refusals import in_the_past
-
-
-def is_whole_day(due: datetime, zone: str) -> bool:
-    day = due.astimezone(rules_of(zone))
-    return (day.hour, day.minute) == (23, 59)
 
 
 def due_in(call: Call[T], field: str, typed: datetime, zone: str) -> datetime:

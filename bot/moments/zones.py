@@ -8,6 +8,7 @@ from importlib.resources import files
 from typing import Final
 from zoneinfo import ZoneInfo
 
+from bot.moments.hours import END_OF_DAY
 from bot.moments.tokens import fold
 from bot.moments.words import plain, table
 from bot.text.catalog import SOURCE, cities_in
@@ -197,6 +198,17 @@ def local(at_wall: datetime, zone: str, *, second: bool = False) -> datetime:
 def midnight(at: datetime, zone: str) -> datetime:
     """When the day of a moment begins there."""
     return local(datetime.combine(at.astimezone(rules_of(zone)).date(), time()), zone)
+
+
+def end_of_day(at: datetime, zone: str, days_later: int = 0) -> datetime:
+    """The last minute of the day of a moment there, or of a later day. What closes on a day closes then."""
+    day = at.astimezone(rules_of(zone)).date() + timedelta(days=days_later)
+    return local(datetime.combine(day, time()) + END_OF_DAY, zone)
+
+
+def is_whole_day(at: datetime, zone: str) -> bool:
+    """Whether a deadline stands for its whole day there."""
+    return at.replace(second=0, microsecond=0) == end_of_day(at, zone)
 
 
 def place_of(zone: str) -> str:

@@ -60,6 +60,10 @@ def term_day(until: datetime) -> Day:
     return Day(until, "UTC")
 
 
+def with_term(role: Words, until: datetime | None) -> Words:
+    return role if until is None else Text("{role} until {day}", role=role, day=term_day(until))
+
+
 def terms_ended(days: Iterable[datetime | None]) -> Words:
     """Of terms that are over, by the last day of each."""
     ended = [day for day in days if day is not None]

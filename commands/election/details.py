@@ -22,7 +22,9 @@ def within(call: Call[Session], poll: Poll) -> RelatedDetails:
     is_member, buttons = call.seat_or_none is not None, list[Button]()
     going = []
     if poll.ended_at is None:
-        result_at = poll.closes_at + (poll.closes_at - poll.opens_at) * (poll.purpose == elections.CALL)
+        result_at = poll.closes_at
+        if poll.purpose == elections.CALL:
+            result_at = names.vote_closes(tx, call.group, poll.opens_at, poll.closes_at)
         going = names.ending(tx, election, result_at)
     if is_member and passes(names.may_stand, call, poll):
         mine = names.own(call, everybody)

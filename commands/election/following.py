@@ -25,17 +25,19 @@ def _vacancy(tx: Session, election: Election) -> tuple[Candidate, Candidate] | N
     """Who left a place, and who is next. Who has only left the channel may come back, and keeps theirs."""
     everybody = elections.candidates(tx, election.id)
     left = (each for each in everybody if each.has_place and not _holds(tx, election, each))
-    leaver, follower = next(left, None), next(_waiting(election, everybody), None)
+    leaver = next(left, None)
+    follower = next(_waiting(tx, election, everybody), None) if leaver else None
     return (leaver, follower) if leaver and follower else None
 
 
-def _waiting(election: Election, everybody: Iterable[Candidate]) -> Iterator[Candidate]:
+def _waiting(tx: Session, election: Election, everybody: Iterable[Candidate]) -> Iterator[Candidate]:
     """Who could follow, the next one first. Of equals, that is who stood first."""
+    room_of = names.room_of_organisations(election, names.holders(tx, election))
     return (
         each
         for each in sorted(everybody, key=lambda each: (each.stage != Stage.ASKED, each.rank))
         if each.rank and each.stage in (Stage.STANDS, Stage.ASKED) and each.role
-        if Role(each.role).rank < election.gives.rank
+        if Role(each.role).rank < election.gives.rank and room_of(each.organisation)
     )
 
 
@@ -124,6 +126,6 @@ def needs(call: Call[Session]) -> Iterable[Need]:
         if follower.stage == Stage.ASKED and follower.participant == seat.number:
             yield views.asked_to_follow(poll, election, elsewhere)
         elif follower.stage != Stage.ASKED and seat.coordinates:
-            waiting = _waiting(election, elections.candidates(tx, election.id))
+            waiting = _waiting(tx, election, elections.candidates(tx, election.id))
             equals = [each.name for each in waiting if each.rank == follower.rank]
             yield views.next_in_vote(poll, leaver, follower, equals, elsewhere)

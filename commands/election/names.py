@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections import Counter
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import replace
 from datetime import datetime, timedelta
 from typing import Any
@@ -10,24 +11,26 @@ from typing import Any
 from bot.boundary import Form, Reply
 from bot.budgets import Budget, must_have_left, today
 from bot.commands import Need
-from bot.daily import MAILED
+from bot.daily import DAY, MAILED
 from bot.endings import changed_since, undo_step
 from bot.feature import Call
-from bot.people import Role
+from bot.moments.zones import end_of_day, midnight
+from bot.people import Group, Role
 from bot.refusals import Refusal, malformed
 from bot.text import At, Text, verbatim
 from commands.election import views
 from commands.election.commands import Again, Elect, Stand, Withdraw
 from commands.poll.api import asking
 from storage import news, record
+from storage.db.normalize import likeness
 from storage.groups import groups, seats, terms
 from storage.polls import consequences, elections, polls
 from storage.polls.elections import Candidate, Election, Stage
 from storage.polls.polls import Poll, PollBase
 from storage.session import Session
 
-USUAL = timedelta(days=14)
-"""For so long people can stand, as at OpenSSF."""
+USUAL = 14
+"""For so many days people can stand, as at OpenSSF."""
 WEEK = timedelta(days=7)
 """So long at least where a coordinator's term can end, as at CNCF. And so long when it is asked again."""
 LEEWAY = timedelta(days=1)
@@ -49,7 +52,9 @@ def elect(call: Call[Session], command: Elect) -> Reply:
         key=call.key(), group_id=call.group.id, role=role.value, places=command.seats, until=until,
         per_organisation=command.per_organisation,
     )  # fmt: skip
-    return _begin(call, election, command.question, command.closes or call.at + USUAL)
+    return _begin(
+        call, election, command.question, command.closes or end_of_day(call.at, call.group.zone, USUAL)
+    )
 
 
 def may_ask_again(call: Call[Session], poll: Poll) -> None:
@@ -72,7 +77,7 @@ def again(call: Call[Session], command: Again) -> Reply:
         last_poll(tx, poll.subject),
     )
     election = elections.by_key(tx, poll.subject).model_copy(update={"key": call.key()})
-    reply = _begin(call, election, first.question, call.at + WEEK)
+    reply = _begin(call, election, first.question, end_of_day(call.at, call.group.zone, WEEK.days))
     polls.change(tx, last.id, failed_at=None)  # It is dealt with.
     return reply
 
@@ -89,7 +94,7 @@ def last_poll(tx: Session, key: str) -> PollBase:
 def _begin(call: Call[Session], election: Election, question: str, closes: datetime) -> Reply:
     tx, group = call.tx, call.group
     asking.must_have_poll_left(call)
-    if election.until <= (result_at := closes + (closes - call.at)):
+    if election.until <= (result_at := vote_closes(tx, group, call.at, closes)):
         text = Text("The vote ends {closes}. The term has to end later.", closes=At(result_at))
         raise malformed("until", text)
     can_lose = (seat for seat in seats.with_term(tx, group.id) if terms.is_protected(call, seat))
@@ -111,10 +116,43 @@ def _begin(call: Call[Session], election: Election, question: str, closes: datet
     return views.posted(poll, election, ending(tx, election, result_at))
 
 
+def vote_closes(
+    tx: Session, group: Group, asked_at: datetime, named_at: datetime, opens: datetime | None = None
+) -> datetime:
+    """Members vote for as many days as people could stand, to the end of the last one. Less than a day is taken to the
+    minute. `opens`: where that is later than planned."""
+    opens, least = opens or named_at, asking.shortest(tx, group.id)
+    if named_at - asked_at < DAY:
+        return opens + max(named_at - asked_at, least)
+    days = round((midnight(named_at, group.zone) - midnight(asked_at, group.zone)) / DAY)
+    # A timer comes a little after 23:59, and that must not cost a day.
+    soonest = (opens + least).replace(second=0, microsecond=0)
+    return max(end_of_day(opens, group.zone, days), end_of_day(soonest, group.zone))
+
+
 def ending(tx: Session, election: Election, at: datetime) -> list[seats.MemberSeat]:
     """Whose places are up for an election that ends `at` that time. Who has no date stays."""
     holders = (seat for seat in seats.with_term(tx, election.group_id) if seat.role is election.gives)
     return [seat for seat in holders if seat.term_until and seat.term_until <= at + terms.SOON]
+
+
+def room_of_organisations(election: Election, staying: Iterable[seats.MemberSeat]) -> Callable[[str], int]:
+    """How many places an organisation can get, beside those of its people who are `staying`."""
+    held = Counter(likeness(seat.affiliation) for seat in staying)
+
+    def room(organisation: str) -> int:
+        name = likeness(organisation)
+        is_limited = election.per_organisation and name
+        return max(0, election.per_organisation - held[name]) if is_limited else asking.MOST_RANKED
+
+    return room
+
+
+def holders(tx: Session, election: Election, but: Iterable[seats.MemberSeat] = ()) -> list[seats.MemberSeat]:
+    """Who has a place that counts for their organisation. Nobody, where there is no limit."""
+    everybody = seats.sitting(tx, election.group_id) if election.per_organisation else ()
+    left_out = {seat.number for seat in but}
+    return [seat for seat in everybody if seat.role is election.gives and seat.number not in left_out]
 
 
 # Who stands
@@ -151,6 +189,12 @@ def stand(call: Call[Session], command: Stand) -> Reply:
     assert seat is not None, "they are in the group"
     if seat.role.rank > election.gives.rank:
         raise Refusal(Text("You have a higher role already, so you cannot stand for this one."))
+    going = ending(tx, election, vote_closes(tx, call.group, poll.opens_at, poll.closes_at))
+    if not room_of_organisations(election, holders(tx, election, but=(*going, seat)))(seat.affiliation):
+        text = Text(
+            "{organisation} has all its places already, so you cannot stand.", organisation=seat.affiliation
+        )
+        raise Refusal(text, buttons=(views.details_button(poll),))
     everybody = elections.candidates(tx, election.id)
     mine = own(call, everybody)
     _must_have_room(everybody, mine)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from datetime import datetime
 
@@ -37,17 +38,25 @@ def poll_ended(call: Call[Session], event: asking.ConsequenceDue) -> None:
 
 
 def _open_vote(call: Call[Session], asked: PollBase, election: Election) -> None:
-    """For as long as people could stand. Where there are not more names than places, one question decides on all."""
+    """Where there is a place for everybody who stands, one question decides on all. Else members rank them."""
     tx = call.tx
     standing = [each for each in elections.candidates(tx, election.id) if each.stands]
     if not standing:
         more = views.again_button(asked, Text("More time"))
         raise Refusal(Text("Nobody stood. Give people more time."), buttons=(more,))
     held = {seat.number: seat for seat in seats.sitting(tx, election.group_id)}
-    people, lasts = [held[each.participant] for each in standing], asked.closes_at - asked.opens_at
-    is_ranked = len(people) > election.places
+    people = [held[each.participant] for each in standing]
+    closes = names.vote_closes(tx, call.group, asked.opens_at, asked.closes_at, call.at)
+    ending = names.ending(tx, election, closes)
+    limits = [*_crowded(election, people, names.holders(tx, election, but=ending))]
+    to_fill = min(election.places, len(people) - sum(len(theirs) - room for theirs, room in limits))
+    if not to_fill:
+        text = Text("The organisations of all who stood have no place left. You can ask again.")
+        raise Refusal(text, buttons=(views.again_button(asked),))
+    if is_ranked := len(people) > to_fill:
+        limits += places.too_few(tx, election.group_id, _counted_at(election, closes), people, to_fill)
     question = views.question([about_people.numbered(seat.number) for seat in people], election)
-    going = names.ending(tx, election, call.at + lasts) if election.gives is Role.COORDINATOR else ()
+    going = ending if election.gives is Role.COORDINATOR else ()
     try:
         about_people.must_have_settled(tx, election.group_id, [seat.number for seat in going], call.at)
         asking.open_binding_poll(
@@ -56,9 +65,9 @@ def _open_vote(call: Call[Session], asked: PollBase, election: Election) -> None
             purpose=elections.VOTE,
             subject=election.key,
             ranking=asking.as_answers([seat.name for seat in people]) if is_ranked else (),
-            places=election.places,
-            limits=_limits(call, election, people, [*held.values()], call.at + lasts) if is_ranked else (),
-            lasts=lasts,
+            places=to_fill,
+            limits=limits,
+            lasts=closes - call.at,
             people=[seat.number for seat in people],
         )
     except Refusal as refusal:
@@ -68,28 +77,17 @@ def _open_vote(call: Call[Session], asked: PollBase, election: Election) -> None
         elections.change(tx, candidate, option=option, **names.description(seat, election))
 
 
-def _limits(
-    call: Call[Session],
-    election: Election,
-    people: Sequence[MemberSeat],
-    everybody: Sequence[MemberSeat],
-    at: datetime,
+def _crowded(
+    election: Election, people: Sequence[MemberSeat], staying: Sequence[MemberSeat]
 ) -> Iterator[tuple[list[int], int]]:
-    """The candidates of each stakeholder group and each organisation, and its places that are left beside those who
-    stay."""
-    yield from places.too_few(call.tx, election.group_id, _counted_at(election, at), people, election.places)
-    if not election.per_organisation:
-        return
-    up = {seat.number for seat in (*names.ending(call.tx, election, at), *people)}
-    stay = [
-        likeness(seat.affiliation)
-        for seat in everybody
-        if seat.role is election.gives and seat.number not in up
-    ]
-    organisations = [likeness(seat.affiliation) for seat in people]
-    for name in dict.fromkeys(filter(None, organisations)):
-        theirs = [index for index, each in enumerate(organisations) if each == name]
-        if (room := max(0, election.per_organisation - stay.count(name))) < len(theirs):
+    """For each organisation without room for all its candidates: these, by index, and how many have room. Who is
+    `staying` has a place with or without this election."""
+    room_of, by_name = names.room_of_organisations(election, staying), defaultdict[str, list[int]](list)
+    for index, seat in enumerate(people):
+        if seat not in staying:
+            by_name[likeness(seat.affiliation)].append(index)
+    for name, theirs in by_name.items():
+        if (room := room_of(name)) < len(theirs):
             yield theirs, room
 
 
@@ -98,9 +96,11 @@ def _give_places(call: Call[Session], event: asking.ConsequenceDue, election: El
     tx, poll = call.tx, event.poll
     everybody = elections.candidates(tx, election.id)
     by_option = {each.option - 1: each for each in everybody}
-    won = [by_option[index] for index in event.winners] or [
-        each for each in everybody if each.option and each.stands
-    ]
+    standing = [each for each in everybody if each.option and each.stands]
+    won = [by_option[index] for index in event.winners] if poll.options else standing
+    if standing and not won:
+        text = Text("No place is left for those who still stand. You can ask again.")
+        raise Refusal(text, buttons=(views.again_button(poll),))
     if not any(each.stands for each in won):
         text = Text("All who stood have withdrawn or left. You can ask again.")
         raise Refusal(text, buttons=(views.again_button(poll),))

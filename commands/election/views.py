@@ -12,7 +12,7 @@ from bot.offers import undo
 from bot.people import Role
 from bot.text import Arg, At, Bold, Plural, Text, When, Words, listing, verbatim
 from bot.text.phrases import lines, of_group, said, sentence, who
-from bot.text.seat_words import in_a_row, role_words, term_day
+from bot.text.seat_words import in_a_row, role_words, term_day, with_term
 from storage.groups.seats import MemberSeat
 from storage.groups.terms import Position
 from storage.polls.elections import Candidate, Election, Stage
@@ -61,7 +61,7 @@ def names(holders: Sequence[MemberSeat]) -> Words:
 
 
 def place(election: Election) -> Words:
-    return Text("{role} until {day}", role=role_words(election.gives), day=term_day(election.until))
+    return with_term(role_words(election.gives), election.until)
 
 
 def holder(seat: MemberSeat) -> Words:
@@ -83,8 +83,8 @@ def about(election: Election, going: Sequence[MemberSeat]) -> Paragraph:
     if election.per_organisation:
         texts.append(
             Plural(
-                "One organisation has {n} place at most. Who is one too many comes after all others.",
-                "One organisation has {n} places at most. Who is one too many comes after all others.",
+                "One organisation has {n} place at most.",
+                "One organisation has {n} places at most.",
                 n=election.per_organisation,
             )
         )
@@ -99,12 +99,12 @@ def posted(poll: PollBase, election: Election, going: Sequence[MemberSeat]) -> R
 
 
 def question(standing: Sequence[str], election: Election) -> Words:
-    """Where there are not more names than places. It is kept, so its date is written in full."""
+    """Where there is a place for everybody."""
     return Text(
-        "Do you elect {names}? Role: {role}, until {day}.",
+        "Do you elect {names} as {role} until {day}?",
         names=listing(*standing),
         role=role_words(election.gives),
-        day=f"{election.until:%Y-%m-%d}",
+        day=term_day(election.until),
     )
 
 

@@ -15,7 +15,7 @@ from bot.people import Role, higher
 from bot.place_events import RoleFollowed
 from bot.refusals import Refusal, Why, malformed
 from bot.text import Text
-from bot.text.seat_words import terms_ended
+from bot.text.seat_words import terms_ended, with_term
 from commands.member import changes
 from commands.member.changes import WantedSeat
 from commands.member.commands import STAKEHOLDER, Add
@@ -80,7 +80,7 @@ def add(call: Call[Session], command: Add) -> Reply:
     if role is not None:  # Who comes into it later is a member, too.
         call.emit(RoleFollowed(role, stakeholder.name if stakeholder else "", command.role))
     is_usual = wish.role is Role.MEMBER and until is None
-    part = None if is_usual else views.with_term(views.in_words(wish.role, votes=wish.votes), until)
+    part = None if is_usual else with_term(views.in_words(wish.role, votes=wish.votes), until)
     reply = views.added(
         [*added.values()],
         [*known.values()],

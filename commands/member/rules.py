@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
-from datetime import datetime, time, timedelta
+from datetime import datetime, timedelta
 from hashlib import sha256
 
-from bot.moments.zones import rules_of
+from bot.moments.zones import is_whole_day
 
 STAY = timedelta(days=90)
 """How long one stays with a stakeholder group after a change: nobody votes for one today and for another tomorrow."""
@@ -32,8 +32,7 @@ Span = tuple[datetime, datetime]
 def taken_back(span: Span, zone: str) -> Span:
     """The time that a span takes out of absences: up to the midnight that ends a last day."""
     since, until = span
-    last_minute = until.astimezone(rules_of(zone)).time() == time(23, 59)
-    return since, until + timedelta(minutes=1) if last_minute else until
+    return since, until + timedelta(minutes=1) if is_whole_day(until, zone) else until
 
 
 def united(spans: Iterable[Span], span: Span) -> list[Span]:

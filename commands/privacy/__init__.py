@@ -25,7 +25,10 @@ feature = Feature[Session](
     records=(
         Lookup(commands.SUBJECT, lambda call, typed, is_key: typed, lambda call, typed, suits: (), str),
     ),
-    messages=(Message(forgetting.WARNING, forgetting.warning),),
+    messages=(
+        Message(forgetting.WARNING, forgetting.warning),
+        Message(forgetting.UNREACHED, forgetting.unreached),
+    ),
     overview=Overview(waits=(forgetting.needs,), sought=(warnings.WARNED,)),
     entries={ERASED: Text("Data erased")},
     on={PollEnded: poll_ended},

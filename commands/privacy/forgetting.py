@@ -8,7 +8,7 @@ from __future__ import annotations
 import logging
 from collections.abc import Iterable
 from dataclasses import replace
-from datetime import timedelta
+from datetime import datetime, timedelta
 from typing import Final
 
 from bot.addresses import ChannelRef
@@ -18,12 +18,12 @@ from bot.commands import Need
 from bot.daily import DAY, MAILED
 from bot.feature import Call, MessageContext
 from bot.refusals import Refusal
-from bot.text import Plural, Text, Words
+from bot.text import Plural, Text, Words, listing
 from commands.privacy.commands import Forget, Keep, Sweep, Warned
 from commands.privacy.erasure import erase_person
 from storage import news, outbox
-from storage.groups import links, people
-from storage.person import forgetting, merge_people
+from storage.groups import links, people, seats
+from storage.person import forgetting, merge_people, personal_data
 from storage.person.forgetting import Forgetting
 from storage.session import Session
 
@@ -31,6 +31,8 @@ log = logging.getLogger(__name__)
 
 WARNING: Final = "privacy warning"
 """The message. Its subject is the id of the person."""
+UNREACHED: Final = "privacy unreached"
+"""The message for a coordinator. Its subject: they, the group, and when the days began."""
 NOTICE: Final = 30
 """Days from the warning until the data is erased. One that has not arrived is sent again after as many."""
 A_DAY: Final = 200
@@ -56,6 +58,7 @@ def sweep(call: Call[Session], command: Sweep) -> Reply:
     if after is not None:
         for person_id in forgetting.to_warn(tx, at - after, A_DAY):
             _warn(call, person_id)
+        _tell_coordinators(call)
         forgetting.plan_sweep(tx, at + DAY)
     return Reply(())
 
@@ -74,12 +77,51 @@ def _count_day(call: Call[Session], state: Forgetting) -> None:
 
 def _warn(call: Call[Session], person_id: int) -> None:
     """On each account, since some may be dead by now. A name on a list has none, and who was only invited was promised
-    no more e-mails: these need no warning."""
-    tx, box = call.tx, news.mailbox(call.tx, person_id)
-    is_unknown = box is None or box.account is None
+    no more e-mails: for these, the coordinators of their groups are told."""
+    tx, is_unknown = call.tx, _is_unknown(call.tx, person_id)
     forgetting.keep(tx, Forgetting(person_id=person_id, at=call.at, counted_at=call.at, is_warned=is_unknown))
     for account in () if is_unknown else links.accounts(tx, person_id):
         outbox.post_once(tx, WARNING, str(person_id), str(ChannelRef.private(account)), call.at)
+
+
+def _tell_coordinators(call: Call[Session]) -> None:
+    """Of those whose days begin now, and who cannot be warned."""
+    tx, new = (
+        call.tx,
+        (each.person_id for each in forgetting.under_way(call.tx) if each.at == call.at and each.is_warned),
+    )
+    for group_id in sorted(
+        {part.group_id for person_id in new for part in personal_data.parts(tx, person_id)}
+    ):
+        for seat in seats.coordinators(tx, group_id):
+            if (box := news.mailbox(tx, seat.person_id)) and box.account:
+                subject = f"{seat.person_id} {group_id} {call.at.isoformat()}"
+                outbox.post_once(tx, UNREACHED, subject, box.address, call.at)
+
+
+def _is_unknown(tx: Session, person_id: int) -> bool:
+    box = news.mailbox(tx, person_id)
+    return box is None or box.account is None
+
+
+def unreached(context: MessageContext[Session]) -> View | None:
+    """One message has all names of a group and a day."""
+    tx, (reader_id, group_id, at) = context.tx, context.subject.split()
+    listed = dict(forgetting.of_group(tx, int(group_id), datetime.fromisoformat(at)))
+    names = sorted(name for person_id, name in listed.items() if _is_unknown(tx, person_id))
+    if not names or (box := news.mailbox(tx, int(reader_id))) is None:
+        return None
+    text = Text(
+        "These people of {group} have been in no group here for a long time, and I cannot write to them:",
+        group=people.group_of(tx, int(group_id)).name,
+    )
+    erased = Plural(
+        "In {n} day I erase their names. Numbers take their place in the record.",
+        "In {n} days I erase their names. Numbers take their place in the record.",
+        n=NOTICE,
+    )
+    blocks = Paragraph(text), Paragraph(Text("{answers}.", answers=listing(*names))), Paragraph(erased)
+    return View(blocks, box.reader, push=Text("Names will be erased"))
 
 
 def _text(days: int) -> Words:

@@ -28,7 +28,7 @@ class Forgetting(Model):
     at: datetime = moment()
     """When the warning was planned."""
     is_warned: bool = False
-    """It has arrived, or there is nowhere to send it."""
+    """It has arrived. Or there is nowhere to send it, and coordinators are told."""
     days: int = 0
     """On so many days since then the timer has run. A clock that leaps ahead adds one at most."""
     counted_at: datetime = moment()
@@ -71,6 +71,14 @@ def of_person(person_id: int) -> Statement:
 @rows(Forgetting)
 def under_way() -> Statement:
     return sa.select(FORGETTING).where(~FORGETTING.c.is_kept)
+
+
+@rows(tuple)
+def of_group(group_id: int, at: datetime) -> Statement:
+    """Id and name of those who were in the group, and whose warning was planned `at`."""
+    theirs = SEAT.c.person_id == FORGETTING.c.person_id, SEAT.c.group_id == group_id
+    due = FORGETTING.c.at == at, ~FORGETTING.c.is_kept
+    return sa.select(SEAT.c.person_id, SEAT.c.name).where(*theirs, *due)
 
 
 def _idle(since: Any) -> sa.Select[int]:

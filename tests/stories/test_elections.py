@@ -82,10 +82,11 @@ async def test_from_the_call_for_names_to_the_next_in_the_vote(world: World) -> 
     await vote("dan > chi", dan)
     heard = await world.passes(hours=1)
 
-    assert (
-        heard.outcome() == "Elected: chi and ben. Until Sun 31 Dec 2028. Thank you, eve. Your term has ended."
+    told = (
+        "Elected: chi and ben. Role: coordinator until Sun 31 Dec 2028. Thank you, eve. Your term has ended."
     )
-    assert "Elected: chi and ben. Who coordinates in 2028?" in heard.post()
+    assert heard.outcome() == told
+    assert told in " ".join(heard.post().split())
     assert await roles(world, Role.COORDINATOR) == {"ana": "", "ben": "2028", "chi": "2028", "fay": "2027"}
     assert "Term ended" in (await eve.says("/inbox")).text
     assert "coordinator until Sun 31 Dec 2028" in (await chi.says("/inbox")).text
@@ -108,7 +109,10 @@ async def test_few_names_are_one_question_and_only_a_yes_changes_anything(world:
     ana, ben, chi = people = await group(world, "ben", "chi")
     await ana.says(ELECT)
     await stand(ben, chi)
-    assert "Do you elect ben and chi?" in (await world.passes(hours=1)).post()
+    assert (
+        "Do you elect ben and chi as coordinator until Sun 31 Dec 2028?"
+        in (await world.passes(hours=1)).post()
+    )
     await vote("no", *people)
     await world.passes(hours=1)
     assert await roles(world, Role.COORDINATOR) == {"ana": ""}
@@ -117,10 +121,12 @@ async def test_few_names_are_one_question_and_only_a_yes_changes_anything(world:
     assert (await ana.presses("Ask again")).ok
     assert "Nobody was elected." not in (await ana.says("/inbox")).text
     await stand(ben, chi)
-    await world.passes(days=7)
+    await world.passes(days=8)
     await vote("yes", *people, on="P-4")
     assert "No longer standing: chi." in (await chi.says("/member withdraw")).post()
-    assert (await world.passes(days=7)).outcome().startswith("Elected: ben.")
+    line = (await world.passes(days=7)).post()
+    assert "Elected: ben. Role: coordinator until Sun 31 Dec 2028." in line
+    assert "Do you elect" not in line
     assert await roles(world, Role.COORDINATOR) == {"ana": "", "ben": "2028"}
 
 
@@ -132,7 +138,7 @@ async def test_where_no_vote_can_follow_who_asked_reads_why(world: World) -> Non
     assert "Nobody stood." in (await world.passes(hours=1)).told("ana")[-1]
     assert (await ana.presses("More time")).ok
     await stand(ana)
-    heard = await world.passes(days=7)
+    heard = await world.passes(days=8)
     assert "only one person can vote" in " ".join(heard.told("ana")[-1].split())
     assert heard.outcome().startswith("Closed. No vote followed.")
 
@@ -147,6 +153,48 @@ async def test_one_organisation_has_two_places_with_those_who_stay(world: World)
     await vote("chi > dan > eve", *people)
     assert (await world.passes(hours=1)).outcome().startswith("Elected: chi and eve.")
     assert "2 places at most" in (await ben.says("/poll P-2")).text
+
+
+async def test_no_organisation_gets_a_place_too_many_where_few_stand(world: World) -> None:
+    names = "ben Acme", "chi Acme", "dan Bolt", "eve Core", "fay Core"
+    ana, ben, chi, dan, _, fay = await group(world, *names)
+    await ana.says("/member role @eve coordinator")
+    await ana.says(f"{ELECT.replace('seats:2', 'seats:3')} per_organisation:1")
+    assert "Core has all its places already" in (await fay.says('/member stand "Me"')).text
+    await stand(ben, chi, dan)
+    assert "Rank answers" in (await world.passes(hours=1)).post(), "a yes would elect two of Acme"
+    await vote("chi > ben > dan", ana, ben, chi)
+    assert (await world.passes(hours=1)).outcome().startswith("Elected: chi and dan.")
+    await dan.says("/member leave")
+    assert "Next in" not in (await ana.says("/inbox")).text
+    await chi.says("/member leave")
+    assert "Next in the vote was ben." in (await ana.says("/inbox")).text
+
+
+async def test_a_withdrawal_gives_no_place_to_a_full_organisation(world: World) -> None:
+    ana, ben, chi, dan = await group(world, "ben Acme", "chi Acme", "dan Bolt")
+    await ana.says(f"{ELECT} per_organisation:1")
+    await stand(chi, dan)
+    await ana.says("/member role @ben coordinator")
+    await world.passes(hours=1)
+    await vote("chi > dan", ana, ben, chi)
+    await dan.says("/member withdraw")
+    assert "No place is left for those who still stand." in (await world.passes(hours=1)).outcome()
+    assert await roles(world, Role.COORDINATOR) == {"ana": "", "ben": ""}
+
+
+@pytest.mark.parametrize(
+    ("closes", "named", "voted"), [("", "Tue 15", "Tue 29"), ("closes:friday", "Fri 4", "Mon 7")]
+)
+async def test_both_polls_close_at_the_end_of_a_day(
+    world: World, closes: str, named: str, voted: str
+) -> None:
+    ana, ben = await group(world, "ben")
+    await ana.says("/group set zone:Asia/Tokyo")
+    assert f"{named} Dec, 23:59" in (await ana.says(f'/member elect "Who?" until:2028-12-31 {closes}')).text
+    await stand(ben)
+    heard = await world.passes(days=4 if closes else 15)
+    assert f"Closes {voted} Dec, 23:59" in next(each for each in heard.posts if "Abstain" in each)
 
 
 async def test_no_name_breaks_the_ranking_and_it_has_room_for_25(world: World) -> None:
@@ -230,7 +278,7 @@ async def two_weeks_later(world: World) -> Heard:
     """Without hundreds of daily messages, which other stories read."""
     others = Prepared(sa.delete(TIMER).where(TIMER.c.kind != sa.literal("poll expire")))
     await world.app.store.write(lambda tx: tx.write(others))
-    return await world.passes(days=14)
+    return await world.passes(days=14, hours=15)
 
 
 async def cast(world: World, people: list[Actor], ballots: str) -> None:

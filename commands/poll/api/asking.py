@@ -76,6 +76,7 @@ __all__ = [
     "open_binding_poll",
     "refresh_card",
     "reword_part",
+    "shortest",
     "source_of",
     "terms_of",
     "threshold_text",
@@ -109,7 +110,7 @@ def open_binding_poll(
     poll that has this `purpose` and `subject`. Raises Refusal, before it writes.
 
     People answer yes or no, or rank the answers of `ranking` for so many `places`. Each of the `limits` has answers,
-    by index, and how many of them win at most before all others have their turn.
+    by index, and how many of them win at most.
 
     Nobody can edit it or close it early. It `lasts` a week, and never less than the rules ask.
 
@@ -148,6 +149,11 @@ def open_binding_poll(
     return open_for(call, replace(ready, poll=ready.poll.model_copy(update=values)))
 
 
+def shortest(tx: Session, group_id: int) -> timedelta:
+    """How long the group's rules keep a poll open at least."""
+    return bounds_of(tx, group_id, "", []).terms.minimum or timedelta()
+
+
 def ask_for_names(
     call: Call[Session], question: str, closes: datetime, *, purpose: str, subject: str
 ) -> Poll:
@@ -181,7 +187,7 @@ def call_for(call: Call[Session], proposal: str, lasts: timedelta, *, purpose: s
     """Posts a call for consensus with a consequence, which comes as for `open_binding_poll`. It binds only if the
     group's calls do. Returns what the person who asked reads. Raises Refusal."""
     must_have_poll_left(call)
-    closes = call.at + max(lasts, bounds_of(call.tx, call.group.id, "", []).terms.minimum or lasts)
+    closes = call.at + max(lasts, shortest(call.tx, call.group.id))
     ready = draft(call, Open(question=proposal, method=rules_of_calls(call).method, closes=closes))
     rules = json.dumps(replace(read_rules(ready.poll.rules), declared=False).to_json())
     poll = ready.poll.model_copy(update={"purpose": purpose, "subject": subject, "rules": rules})

@@ -41,7 +41,7 @@ def results(context: ReportContext[Session]) -> Iterator[News]:
             key=f"result {poll.key}",
             at=row.decision.decided_at if row.decision else poll.ended_at or poll.closes_at,
             title=verbatim(poll.question),
-            subject=Text("{word}: {question}", word=outcome.word, question=poll.question),
+            subject=outcome.headline(poll.question),
             gist=outcome.brief,
             blocks=blocks,
             button=show,

@@ -65,8 +65,8 @@ def elect(
 
 
 def _first(order: Sequence[Sequence[int]], rules: Rules, drawn: Sequence[int]) -> Elected:
-    """The first ones of an order, whose tiers have those who are equal. Who is one too many of an organisation comes
-    after all others (RFC 8713, section 4.17). Equals tie if not all of them can be elected, until a draw."""
+    """The first ones of an order, whose tiers have those who are equal. Who is one too many of an organisation is
+    passed over (RFC 8713, section 4.17). Equals tie if not all of them can be elected, until a draw."""
     if drawn:
         order = [(each,) for tier in order for each in sorted(tier, key=drawn.index)]
     limits_of, room = defaultdict[int, list[str]](list), dict[str, int]()
@@ -86,7 +86,7 @@ def _first(order: Sequence[Sequence[int]], rules: Rules, drawn: Sequence[int]) -
             crowded += [within[-1]] if room[limit] < 0 else []
     winners: list[int] = []
     tied: Sequence[int] = ()
-    for tier in (*within, *too_many):
+    for tier in within:
         if len(winners) + len(tier) > rules.places or tier in crowded:
             tied = tier if len(winners) < rules.places else ()
             break

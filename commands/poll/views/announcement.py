@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from typing import NamedTuple
 
 from bot.addresses import MessageRef
@@ -11,7 +12,7 @@ from bot.text import Link, Plural, Text, When, Words, verbatim
 from commands.poll.rules.terms import read_rules
 from commands.poll.values import Outcome
 from commands.poll.views.card import SILENCE
-from commands.poll.views.words import button
+from commands.poll.views.words import button, sentences
 from storage.polls.polls import Poll
 
 
@@ -32,7 +33,8 @@ def on_list(announced: Sequence[Announced]) -> Iterator[Block]:
     """On a mailing list no card is edited, so the post has it all."""
     for poll, outcome, _ in announced:
         yield _line(Announced(poll, outcome, None))
-        yield Paragraph(outcome.text)
+        if not outcome.stands_alone:
+            yield Paragraph(outcome.text)
         if outcome.why:
             yield outcome.why
         yield Buttons((button(poll, Text("Details"), "poll show"),))
@@ -41,9 +43,7 @@ def on_list(announced: Sequence[Announced]) -> Iterator[Block]:
 def notification(announced: Sequence[Announced]) -> Words:
     """The line for phones."""
     poll, outcome, _ = announced[0]
-    line = Text("{word}: {question}", word=outcome.word, question=_title(poll))
-    if _names_people(poll, outcome):
-        line = Text("{word} {text}", word=Text("{word}.", word=outcome.word), text=_title(poll))
+    line = outcome.headline(_title(poll))
     if len(announced) == 1:
         return line
     return Plural(
@@ -56,14 +56,10 @@ def notification(announced: Sequence[Announced]) -> Words:
 
 def _line(announced: Announced) -> State:
     poll, outcome, card = announced
-    if _names_people(poll, outcome):
-        return State(Text("{word}.", word=outcome.word), _linked(poll, card), outcome.tone)
+    if outcome.stands_alone:
+        more = (Text("{question}", question=Link(Text("Details"), card)),) if card else ()
+        return replace(outcome.line, text=sentences(outcome.text, *more))
     return State(Text("{word}:", word=outcome.word), _linked(poll, card), outcome.tone)
-
-
-def _names_people(poll: Poll, outcome: Outcome) -> bool:
-    """The word of an election has its colon already."""
-    return bool(outcome.adopted and poll.purpose == "election")
 
 
 def reminder(poll: Poll, card: MessageRef | None) -> tuple[Block, ...]:

@@ -8,7 +8,7 @@ from dataclasses import replace
 from bot.blocks import Button, Tone
 from bot.text import Bold, Plural, Text, When, Words, listing
 from bot.text.phrases import sentence, who
-from bot.text.seat_words import term_day
+from bot.text.seat_words import role_words, with_term
 from commands.poll.values import Outcome
 from commands.poll.views import words
 from storage.polls.elections import Candidate, Election, Stage
@@ -59,7 +59,7 @@ def of_vote(by_votes: Outcome, election: Election, candidates: Sequence[Candidat
     won = sorted((each for each in candidates if each.stage == Stage.ELECTED), key=lambda each: each.rank)
     if not won:
         return Outcome(Text("Nobody was elected"), Text("The vote has ended."), Tone.NOT, adopted=False)
-    said: list[Words] = [Text("Until {day}.", day=term_day(election.until))]
+    said: list[Words] = [Text("Role: {role}.", role=with_term(role_words(election.gives), election.until))]
     if gone := [who(each.name) for each in candidates if each.term_ended]:
         said.append(
             Plural(
@@ -70,4 +70,4 @@ def of_vote(by_votes: Outcome, election: Election, candidates: Sequence[Candidat
             )
         )
     word = Text("Elected: {answers}", answers=listing(*(who(each.name) for each in won)))
-    return replace(by_votes, word=word, text=words.sentences(*said))
+    return replace(by_votes, word=word, text=words.sentences(*said), stands_alone=True)

@@ -145,6 +145,21 @@ async def test_a_guest_who_signed_a_letter_is_warned_too(host: Site) -> None:
     assert "Kaja" not in (await host.visitor().reads("/harmattan/P-1")).said
 
 
+async def test_coordinators_are_told_of_those_who_cannot_be_warned(host: Site) -> None:
+    ana, _ = await left(host)
+    await invites(host, ana, f"Kaja Petersen <{KAJA}>, government")
+    assert (await ana.says("/member import Noor Haddad, government")).ok
+    for name in ("Kaja Petersen", "Noor Haddad"):
+        assert (await ana.says(f'/member remove "{name}" reason:"Never came"')).ok
+    (told,) = (text for text in (await host.world.passes(days=59)).told("ana") if "I erase" in text)
+    assert "Kaja Petersen and Noor Haddad." in told
+    assert "ben" not in told, "he was warned himself"
+    assert not host.letters.take()
+    assert await is_known(host.world, "Noor")
+    await host.world.passes(days=3)
+    assert "Noor" not in (await ana.says("/record show")).text
+
+
 def test_the_setting() -> None:
     assert Settings.model_validate({"CONVENOR_FORGET": "2 years"}).forget == timedelta(days=732)
     for wrong in ("2", "2 days", "soon", "0 years"):
