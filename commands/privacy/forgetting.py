@@ -86,10 +86,8 @@ def _warn(call: Call[Session], person_id: int) -> None:
 
 def _tell_coordinators(call: Call[Session]) -> None:
     """Of those whose days begin now, and who cannot be warned."""
-    tx, new = (
-        call.tx,
-        (each.person_id for each in forgetting.under_way(call.tx) if each.at == call.at and each.is_warned),
-    )
+    tx = call.tx
+    new = (each.person_id for each in forgetting.under_way(tx) if each.at == call.at and each.is_warned)
     for group_id in sorted(
         {part.group_id for person_id in new for part in personal_data.parts(tx, person_id)}
     ):
