@@ -8,7 +8,7 @@ from typing import Final
 
 from bot.blocks import Block, Button, Buttons, Heading, Paragraph
 from bot.frozen import frozen
-from bot.moments.zones import local, rules_of, weekend
+from bot.moments.zones import day_in, local, weekend
 from bot.text import City, Text
 
 DAY = timedelta(days=1)
@@ -55,7 +55,7 @@ class Rhythm:
 
     def day(self, at: datetime) -> date:
         """Which day it is where the person is."""
-        return at.astimezone(rules_of(self.zone)).date()
+        return day_in(at, self.zone)
 
     def next(self, after: datetime) -> datetime:
         """When the first message behind a moment goes."""

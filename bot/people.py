@@ -194,6 +194,9 @@ class Group:
     def reader(self) -> Reader:
         return Reader(self.language, self.zone)
 
+    def was_public(self, at: datetime) -> bool:
+        return self.public_from is not None and self.public_from <= at
+
     @property
     def mark(self) -> tuple[tuple[str, str], ...]:
         """What a button needs to mean this group."""

@@ -7,7 +7,6 @@ says that it may be a repeat.
 from __future__ import annotations
 
 import asyncio
-import logging
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import replace
@@ -28,8 +27,6 @@ from bot.blocks import Breakdown, Paragraph
 from bot.boundary import View
 from bot.ports import Unavailable, Unsearchable
 from bot.refusals import GatewayError, Hindrance
-
-log = logging.getLogger(__name__)
 
 PLAINLY: Final[dict[str, Any]] = {"parse": "none", "link_names": False}
 """Slack shall not turn words into links and mentions. In edits it would."""

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import asyncio
-import logging
 import re
 from collections.abc import Coroutine, Mapping, Sequence
 from dataclasses import replace
@@ -36,8 +35,6 @@ from bot.refusals import Fault, Why
 from bot.text import Code, Text, verbatim
 from bot.text.catalog import spoken
 from bot.text.plain import plain
-
-log = logging.getLogger(__name__)
 
 _OLD = Text("This button is too old. To see what waits for you: {me}", me=Code("/wg"))
 _UNPICKED = Text("Nothing is picked now, and nothing was changed.")

@@ -30,7 +30,6 @@ AT_START = 10.0
 """Seconds for checking a token."""
 _BELIEVED = 30.0
 """Seconds until Slack is asked again whether it accepts our token."""
-log = logging.getLogger(__name__)
 quiet = logging.getLogger("convenor.slack.library")
 """For the libraries. They would log what people typed, so it logs nothing."""
 quiet.setLevel(logging.CRITICAL + 1)

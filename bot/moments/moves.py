@@ -16,7 +16,7 @@ from bot.moments.periods import Period, read_period
 from bot.moments.phrases import NIGHT, read_moment
 from bot.moments.spans import Span
 from bot.moments.values import Ambiguous, Purpose
-from bot.moments.zones import local, rules_of, weekend
+from bot.moments.zones import day_in, local, rules_of, weekend
 from bot.text.vocabulary import pattern
 
 _LETTER: Final = r"[^\W\u3400-\u9fff]"
@@ -132,7 +132,7 @@ class Move:
         for hour in (number, number + 12):
             if 6 < hour < 24:
                 yield Period(local(self._wall.replace(hour=hour, minute=0), self.zone).isoformat())
-        today = self.now.astimezone(rules_of(self.zone)).date()
+        today = day_in(self.now, self.zone)
         days = (today + timedelta(days=ahead) for ahead in range(1, 32))
         yield from (Period(self._on(day).isoformat()) for day in days if day.day == number)
 
@@ -161,13 +161,13 @@ class Move:
         elif len(days := self._readings(typed)) == 1 and not same_time and self._is_length(typed):
             yield self._read(typed, self.present).isoformat()  # `by 2 days`, `another week`
         elif same_time or self._keeps_hour(typed, wordings):
-            yield from (self._on(at.astimezone(rules_of(self.zone)).date()).isoformat() for at in days)
+            yield from (self._on(day_in(at, self.zone)).isoformat() for at in days)
         else:
             yield from (at.isoformat() for at in days) if len(days) > 1 and self.minutes else (typed,)
 
     def _next(self, unit: str) -> str:
         """The same weekday of next week. For what is then already, it is one week later."""
-        today = self.now.astimezone(rules_of(self.zone)).date()
+        today = day_in(self.now, self.zone)
         day = today + _WEEK + timedelta(days=self._wall.weekday() - today.weekday())
         if unit == "week" and day != self._wall.date():
             return self._on(day).isoformat()

@@ -16,7 +16,7 @@ from bot.frozen import frozen
 from bot.moments.descriptions import in_words
 from bot.moments.repetitions import NoRhythm, read
 from bot.moments.rules import Freq, Rule, clamped_days, parsed
-from bot.moments.zones import local, rules_of
+from bot.moments.zones import day_in, local
 from bot.text import Words
 
 __all__ = ["NoRhythm", "Rhythm", "first", "following", "read_rhythm", "settled"]
@@ -64,7 +64,7 @@ def first(rhythm: Rhythm, zone: str, starts: datetime) -> datetime | None:
         if full == starts:
             return full + timedelta(hours=rule.interval)
         return full if full > starts else full + timedelta(hours=1)
-    begins = _wall_day(starts, zone)
+    begins = day_in(starts, zone)
     return _next(replace(_with_day(rule, begins), interval=1), zone, begins, starts - datetime.resolution)
 
 
@@ -78,14 +78,14 @@ def following(rhythm: Rhythm, zone: str, after: datetime, anchor: datetime) -> d
     if rule.freq is Freq.HOURLY:
         step = timedelta(hours=rule.interval)
         return anchor.astimezone(UTC) + max(0, (after - anchor) // step + 1) * step
-    begins, after = _wall_day(anchor, zone), max(after, anchor - datetime.resolution)
-    return _next(_with_day(rule, begins), zone, _shortly_before(rule, begins, _wall_day(after, zone)), after)
+    begins, after = day_in(anchor, zone), max(after, anchor - datetime.resolution)
+    return _next(_with_day(rule, begins), zone, _shortly_before(rule, begins, day_in(after, zone)), after)
 
 
 def settled(rhythm: Rhythm, zone: str, anchor: datetime) -> Rhythm:
     """The rhythm with the day that it takes from its first time: "every week on Friday", not "on the same day"."""
     rule = rhythm.parts
-    return Rhythm(_with_day(rule, _wall_day(anchor, rule.zone or zone)).spelt())
+    return Rhythm(_with_day(rule, day_in(anchor, rule.zone or zone)).spelt())
 
 
 def _next(rule: Rule, zone: str, begins: date, after: datetime) -> datetime | None:
@@ -99,10 +99,6 @@ def _next(rule: Rule, zone: str, begins: date, after: datetime) -> datetime | No
         return next((at for at in times if at > after), None)
     except (OverflowError, ValueError):  # the calendar ends
         return None
-
-
-def _wall_day(at: datetime, zone: str) -> date:
-    return at.astimezone(rules_of(zone)).date()
 
 
 def _with_day(rule: Rule, anchor: date) -> Rule:

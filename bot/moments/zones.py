@@ -2,7 +2,7 @@
 
 import re
 from collections.abc import Mapping
-from datetime import UTC, datetime, time, timedelta, timezone, tzinfo
+from datetime import UTC, date, datetime, time, timedelta, timezone, tzinfo
 from functools import cache, lru_cache
 from importlib.resources import files
 from typing import Final
@@ -195,14 +195,19 @@ def local(at_wall: datetime, zone: str, *, second: bool = False) -> datetime:
         at_wall = at_wall.replace(second=0, microsecond=0) + timedelta(minutes=1)
 
 
+def day_in(at: datetime, zone: str) -> date:
+    """The day of a moment there."""
+    return at.astimezone(rules_of(zone)).date()
+
+
 def midnight(at: datetime, zone: str) -> datetime:
     """When the day of a moment begins there."""
-    return local(datetime.combine(at.astimezone(rules_of(zone)).date(), time()), zone)
+    return local(datetime.combine(day_in(at, zone), time()), zone)
 
 
 def end_of_day(at: datetime, zone: str, days_later: int = 0) -> datetime:
     """The last minute of the day of a moment there, or of a later day. What closes on a day closes then."""
-    day = at.astimezone(rules_of(zone)).date() + timedelta(days=days_later)
+    day = day_in(at, zone) + timedelta(days=days_later)
     return local(datetime.combine(day, time()) + END_OF_DAY, zone)
 
 

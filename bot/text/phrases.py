@@ -105,6 +105,17 @@ def lines(first: Words, *more: Words) -> Words:
     return first
 
 
+def first_few(items: Sequence[Arg], most: int) -> Arg:
+    """A list that names `most`, and counts the others: "Ana, Ben and 3 more"."""
+    more = [Plural("{n} more", "{n} more", n=len(items) - most)] if len(items) > most else []
+    return listing(*items[:most], *more)
+
+
+def and_more(number: int) -> Words:
+    """Below a list that leaves so many out."""
+    return Plural("And {n} more.", "And {n} more.", n=number)
+
+
 def each_line(text: Words) -> list[Words]:
     """What `lines` has put together."""
     last: list[Words] = []
@@ -146,9 +157,11 @@ def answers_given(answered: int, changing: int, waiting: int) -> Words:
     return Text("{word} {text}", word=text, text=Text("Still waiting: {n}.", n=waiting)) if waiting else text
 
 
-def with_commas(items: Iterable[Words]) -> Words:
-    """Numbers in a row, without an "and". There is at least one."""
-    return reduce(lambda before, item: Text("{before}, {item}", before=before, item=item), items)
+def with_commas(items: Iterable[Arg]) -> Words:
+    """Numbers or notes in a row, without an "and". There is at least one."""
+    first, *more = items
+    start = first if isinstance(first, Text | Plural) else Text("{text}", text=first)
+    return reduce(lambda before, item: Text("{before}, {item}", before=before, item=item), more, start)
 
 
 def with_late(counted: Words, late: int) -> Text:

@@ -166,7 +166,7 @@ def _wanted(call: Call[Session], command: Propose) -> Charter:
     """The charter with its overrides. Raises Refusal where it cannot be adopted here."""
     wanted = overridden(command.preset, command.overrides, asking.canonical, asking.loosened)
     for kind in ("", *wanted.kinds):
-        _check_rules(call, wanted, kind)
+        _check_rules(wanted, kind)
     _check_represented(call, wanted)
     return wanted
 
@@ -188,7 +188,7 @@ def _check_represented(call: Call[Session], wanted: Charter) -> None:
         )
 
 
-def _check_rules(call: Call[Session], wanted: Charter, kind: str) -> None:
+def _check_rules(wanted: Charter, kind: str) -> None:
     """Raises Refusal where no poll of this kind is possible: its method has no such rules, or cannot be secret."""
     terms = wanted.of(kind)
     ruled = terms.ruled(terms.methods[0])

@@ -66,7 +66,7 @@ feature = Feature[Session](
         "election.called": PublicEntry(Text("Election begun")),
         "election.stood": PublicEntry(Text("Somebody stands for election")),
         "election.withdrew": PublicEntry(Text("Name taken out of an election")),
-        "election.won": PublicEntry(Text("Elected")),
+        "election.won": PublicEntry(Text("Role given after an election")),
         "election.term-ended": PublicEntry(Text("Term ended")),
         "election.asked": Text("Next in the vote asked to follow"),
         "election.declined": Text("Free place declined"),

@@ -83,7 +83,7 @@ def follow(call: Call[Session], command: Follow) -> Reply:
         case Step.DECLINE:
             elections.change(tx, follower, stage=Stage.DECLINED.value)
             record.note(call, "election.declined", poll, about)
-            _tell_coordinators(call)
+            news.note_coordinators(call.tx, call.group.id, call.at)
             return Reply.of(Text("Thank you. You do not take this place."))
         case Step.ACCEPT:
             results.must_have_room(call, election, [follower.participant])
@@ -92,11 +92,6 @@ def follow(call: Call[Session], command: Follow) -> Reply:
             elections.change(tx, follower, stage=Stage.FOLLOWED.value, has_place=True)
             call.emit(MembersChanged((follower.participant,)))
             return Reply.of(Text("Your role: {role}.", role=views.place(election)))
-
-
-def _tell_coordinators(call: Call[Session]) -> None:
-    for seat in seats.coordinators(call.tx, call.group.id):
-        news.note(call.tx, seat.person_id, call.at)
 
 
 def members_changed(call: Call[Session], event: MemberLeft | MembersChanged | MembersRemoved) -> None:
@@ -108,7 +103,7 @@ def members_changed(call: Call[Session], event: MemberLeft | MembersChanged | Me
             if poll.ended_at is None:
                 asking.refresh_card(call.tx, poll)
             elif _vacancy(call.tx, election):
-                _tell_coordinators(call)
+                news.note_coordinators(call.tx, call.group.id, call.at)
 
 
 def needs(call: Call[Session]) -> Iterable[Need]:

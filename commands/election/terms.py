@@ -77,8 +77,7 @@ def end(call: Call[Session], command: TermsEnd) -> Reply:
     tx, group = call.tx, command.terms_of
     if group.stage is not Stage.CLOSED and terms.over(tx, group.id, call.at):
         page.refresh(tx, group.id)
-        for seat in seats.coordinators(tx, group.id):
-            news.note(tx, seat.person_id, call.at)
+        news.note_coordinators(tx, group.id, call.at)
     return Reply(())
 
 

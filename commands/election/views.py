@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from functools import reduce
 
 from bot.blocks import Block, Button, Buttons, Entry, Paragraph, State, button
 from bot.boundary import Reply
@@ -11,7 +10,7 @@ from bot.commands import Need
 from bot.offers import undo
 from bot.people import Role
 from bot.text import Arg, At, Bold, Plural, Text, When, Words, listing, verbatim
-from bot.text.phrases import lines, of_group, said, sentence, who
+from bot.text.phrases import first_few, lines, of_group, said, sentence, who, with_commas
 from bot.text.seat_words import in_a_row, role_words, term_day, with_term
 from storage.groups.seats import MemberSeat
 from storage.groups.terms import Position
@@ -54,10 +53,7 @@ def elect_button(group_id: int) -> Button:
 
 
 def names(holders: Sequence[MemberSeat]) -> Words:
-    more: tuple[Arg, ...] = ()
-    if len(holders) > NAMED:
-        more = (Plural("{n} more", "{n} more", n=len(holders) - NAMED),)
-    return Text("{answers}.", answers=listing(*(seat.name for seat in holders[:NAMED]), *more))
+    return Text("{answers}.", answers=first_few([seat.name for seat in holders], NAMED))
 
 
 def place(election: Election) -> Words:
@@ -121,15 +117,9 @@ def candidates(everybody: Sequence[Candidate], *, with_statements: bool, is_over
             notes.append(Text("followed later"))
         name = Bold(who(each.name))
         title = (
-            Text("{name}: {term}.", name=name, term=reduce(_after_comma, notes))
-            if notes
-            else Text("{who}", who=name)
+            Text("{name}: {term}.", name=name, term=with_commas(notes)) if notes else Text("{who}", who=name)
         )
         yield Paragraph(lines(title, said(each.statement)) if each.statement and with_statements else title)
-
-
-def _after_comma(before: Arg, note: Arg) -> Arg:
-    return Text("{names}, {name}", names=before, name=note)
 
 
 def stands(poll: PollBase, statement: str) -> Reply:

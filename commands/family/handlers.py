@@ -219,7 +219,7 @@ def on_group_page(call: Call[Session]) -> Iterable[Block]:
     tx, own, lines = call.tx, call.group.id, list[Words]()
     for link in family.of_group(tx, own, call.at):
         other = people.group_of(tx, link.other(own))
-        is_public = other.public_from is not None and other.public_from <= call.at
+        is_public = other.was_public(call.at)
         if link.state != LinkState.AGREED or (call.is_outside and not is_public):
             continue
         leads = page_link(other.name, other.address)

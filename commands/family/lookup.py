@@ -74,7 +74,7 @@ def _unique(call: Call[Session], group: Group) -> str:
 
 
 def _is_public(call: Call[Session], group: Group) -> bool:
-    return group.public_from is not None and group.public_from <= call.at and group.stage is not Stage.CLOSED
+    return group.was_public(call.at) and group.stage is not Stage.CLOSED
 
 
 def suggest_groups(call: Call[Session], typed: str, suits: Suits) -> Sequence[Suggestion]:

@@ -19,7 +19,8 @@ from bot.parse.spec import spec_of
 from bot.people import Role
 from bot.refusals import Refusal, malformed, not_allowed, not_found
 from bot.rights import can_use
-from bot.text import Code, Plural, Text, verbatim
+from bot.text import Code, Text, verbatim
+from bot.text.phrases import and_more
 from commands.glossary.commands import Add, Edit, List, Remove
 from storage import glossary, record
 from storage.db.normalize import folded, has_words, matching
@@ -149,7 +150,7 @@ def list_words(call: Call[Session], command: List) -> Reply:
         buttons += (button(each.title, each.path, group.id) for each in (Edit, Remove))
     blocks: list[Block] = [Heading(Text("Glossary")), listed]
     if rest and command.search:  # A button has no room for the words.
-        blocks.append(Paragraph(Plural("And {n} more.", "And {n} more.", n=len(rest))))
+        blocks.append(Paragraph(and_more(len(rest))))
     elif rest:
         buttons.append(next_page(Text("Next", context="page"), List.path, group.id, command.page))
     return Reply((*blocks, Buttons(tuple(buttons))) if buttons else tuple(blocks))

@@ -13,6 +13,7 @@ from bot.offers import INBOX
 from bot.refusals import Why
 from bot.text import At, Bold, Text, Words, verbatim
 from bot.text.phrases import lines, unlinked
+from bot.text.short import cut
 from bot.text.translated import composed, in_all_languages
 from bot.text.vocabulary import pattern
 from commands.poll.api import voting
@@ -207,5 +208,4 @@ def _opens(text: str) -> dict[str, str]:
 
 
 def _short(text: str) -> str:
-    line = " ".join(text.split())
-    return line if len(line) <= _SHOWN else line[: _SHOWN - 1].rstrip() + "…"
+    return cut(" ".join(text.split()), _SHOWN)

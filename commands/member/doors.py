@@ -22,7 +22,7 @@ from bot.rights import can_use
 from bot.text import Text, listing
 from commands.member import changes
 from commands.member.commands import Admit, Confirm
-from commands.member.lookup import seat_of
+from commands.member.lookup import address_of, seat_of
 from commands.member.views import doors as views
 from commands.member.views import members as member_views
 from storage import news
@@ -230,18 +230,10 @@ def _needs(call: Call[Session], waiting: Iterable[MemberSeat], group: str = "") 
         if seat.asked_role:
             yield member_views.asks(group, seat)
         elif seat.pending or listed is not None:
-            yield views.waits(group, seat, _address(call, seat), listed, _together(call, seat))
+            yield views.waits(group, seat, address_of(call.tx, call.web, seat), listed, _together(call, seat))
 
 
 def _together(call: Call[Session], seat: MemberSeat) -> int:
     """How many people asked today from the connection of somebody who comes by the web."""
     known = links.accounts(call.tx, seat.person_id) if call.web is not None and seat.pending else ()
     return max((call.web.asked_together(each) for each in known if call.web), default=0)
-
-
-def _address(call: Call[Session], seat: MemberSeat) -> str:
-    """The e-mail address of somebody who comes by the web."""
-    if call.web is None:
-        return ""
-    mailed = (each for each in links.accounts(call.tx, seat.person_id) if each.platform == MAILED)
-    return next((call.web.address_of(call.tx, account) for account in mailed), "")

@@ -8,7 +8,6 @@ from collections.abc import Iterator
 from bot.addresses import mail_address
 from bot.boundary import Reply
 from bot.commands import Need
-from bot.daily import MAILED
 from bot.feature import Call
 from bot.parse.spec import spec_of
 from bot.people import Invitation
@@ -17,11 +16,11 @@ from bot.rights import can_use
 from bot.text import Text
 from commands.member import changes, invitations
 from commands.member.commands import Invite
-from commands.member.lookup import seat_of
+from commands.member.lookup import address_of, seat_of
 from commands.member.views import invited as views
 from commands.member.views.invitations import sent
 from storage import news
-from storage.groups import links, seats
+from storage.groups import seats
 from storage.groups.groups import Membership
 from storage.groups.seats import MemberSeat
 from storage.session import Session
@@ -35,15 +34,13 @@ def show_all(call: Call[Session]) -> Reply | None:
     here = seats.invited(call.tx, call.group.id)
     members = (seats.by_number(call.tx, call.group.id, number) for number in refused)
     here += [seat for seat in members if seat is not None and not seat.invitation]
-    shown = [views.Shown(seat, _address(call, seat), is_refused=seat.number in refused) for seat in here]
+    shown = [
+        views.Shown(seat, address_of(call.tx, call.web, seat), is_refused=seat.number in refused)
+        for seat in here
+    ]
     return (
         views.listed(call.group.id, shown) if shown else Reply.of(Text("Everybody who was invited has come."))
     )
-
-
-def _address(call: Call[Session], seat: MemberSeat) -> str:
-    mailed = (each for each in links.accounts(call.tx, seat.person_id) if each.platform == MAILED)
-    return next((call.web.address_of(call.tx, account) for account in mailed), "") if call.web else ""
 
 
 def invite_again(call: Call[Session], command: Invite) -> Reply:

@@ -6,8 +6,10 @@ from collections.abc import Sequence
 
 from bot.boundary import Suggestion
 from bot.commands import Named
+from bot.daily import MAILED
 from bot.feature import Call, Suits
 from bot.people import OFFERED_STAKEHOLDERS
+from bot.ports import Web
 from bot.refusals import Fault, Refusal, Why, not_found
 from bot.text import Code, Text, Usual, listing
 from bot.text.seat_words import capital, stakeholder_words
@@ -15,7 +17,7 @@ from bot.text.vocabulary import in_english, meanings, read_also
 from commands.member.commands import STAKEHOLDER
 from commands.member.rules import fitting
 from storage.db.normalize import folded
-from storage.groups import groups, seats
+from storage.groups import groups, links, seats
 from storage.groups.groups import Stakeholder
 from storage.groups.seats import MemberSeat
 from storage.session import Session
@@ -83,6 +85,12 @@ def suggest_stakeholders(call: Call[Session], typed: str, suits: Suits) -> list[
     offered = groups.open_stakeholders(call.tx, call.group.id) if call.group_or_none else ()
     fits = (each for each in offered if folded(typed) in each.folded and suits(each))
     return [Suggestion(each.name, stakeholder_words(each.name)) for each in fits]
+
+
+def address_of(tx: Session, web: Web | None, seat: MemberSeat) -> str:
+    """The e-mail address of a member. Empty: none is known."""
+    mailed = (each for each in links.accounts(tx, seat.person_id) if each.platform == MAILED)
+    return next((web.address_of(tx, account) for account in mailed), "") if web else ""
 
 
 def seat_of(call: Call[Session], who: Named | None) -> MemberSeat:

@@ -15,8 +15,8 @@ from bot.news import News, linked
 from bot.parse.spec import GROUP
 from bot.people import Stage
 from bot.reports import ReportContext
-from bot.text import Plural, Text, Words
-from bot.text.phrases import of_group
+from bot.text import Text, Words
+from bot.text.phrases import and_more, of_group
 from bot.text.plain import pressable
 from storage.groups import groups, people, seats
 from storage.news import Mailbox
@@ -90,13 +90,11 @@ def _blocks(tx: Session, told: Sequence[News], *, names_group: bool, links: bool
         yield Heading(of_group(people.group_of(tx, each.group).name if names_group else "", title))
         yield from each.blocks
     if more := len(told[MOST:]):
-        yield Paragraph(_more(more))
+        yield Paragraph(and_more(more))
 
 
 def _subject(told: Sequence[News]) -> Words:
     first, *others = [each for each in told if not each.is_summary] or told
-    return Text("{first} {more}", first=first.subject, more=_more(len(others))) if others else first.subject
-
-
-def _more(number: int) -> Words:
-    return Plural("And {n} more.", "And {n} more.", n=number)
+    return (
+        Text("{first} {more}", first=first.subject, more=and_more(len(others))) if others else first.subject
+    )

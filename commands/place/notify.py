@@ -8,7 +8,8 @@ from bot.blocks import button
 from bot.commands import Need
 from bot.feature import Call
 from bot.reports import Item, ReportContext
-from bot.text import Arg, Bold, Plural, Text, Words, listing, phrases
+from bot.text import Bold, Plural, Text, Words, phrases
+from bot.text.phrases import first_few
 from storage import record
 from storage.groups import groups, marks, presence
 from storage.session import Session
@@ -39,14 +40,11 @@ def _gone(tx: Session, group_id: int, elsewhere: str) -> Iterator[Need]:
         gone = [each for each in everybody if each.lost_role is lost_role]
         if not gone:
             continue
-        names: list[Arg] = [each.name for each in gone[:NAMED]]
-        if more := len(gone) - len(names):
-            names.append(Plural("{n} more", "{n} more", n=more))
         left = Plural("{n} member left the channel:", "{n} members left the channel:", n=len(gone))
         if lost_role:
             left = Plural("{n} member lost their role:", "{n} members lost their role:", n=len(gone))
         told = phrases.lines(
-            Text("{left} {names}.", left=Bold(left), names=listing(*names)),
+            Text("{left} {names}.", left=Bold(left), names=first_few([each.name for each in gone], NAMED)),
             Text("They cannot read or vote until they are back."),
         )
         who = "|".join(f"#{each.number}" for each in gone)

@@ -10,7 +10,7 @@ from bot.commands import Need
 from bot.moments.rhythm import Rhythm
 from bot.offers import undo
 from bot.text import At, Text, When, Words
-from bot.text.phrases import labelled
+from bot.text.phrases import and_more, labelled
 from storage.reminders import Reminder
 
 MOST = 8
@@ -67,7 +67,7 @@ def due_now(reminders: Sequence[Reminder], at: datetime) -> tuple[Block, ...]:
         if not reminder.for_group:  # A line for everybody is nobody's task.
             blocks.append(_buttons(reminder))
     if len(reminders) > MOST:
-        blocks.append(Paragraph(Text("And {n} more.", n=len(reminders) - MOST)))
+        blocks.append(Paragraph(and_more(len(reminders) - MOST)))
     return tuple(blocks)
 
 

@@ -13,7 +13,7 @@ from typing import Final
 from bot.frozen import frozen
 from bot.moments.descriptions import MONTHS as MONTH_NAMES
 from bot.moments.tokens import MONTH, MONTHS, fold, terms
-from bot.moments.zones import local, rules_of
+from bot.moments.zones import local
 from bot.refusals import Misread
 from bot.text import Day, Text, Words
 from bot.text.vocabulary import known, one_of, pattern, vocabulary
@@ -97,10 +97,6 @@ class Period:
 
 def _first_of(month: int) -> date:
     return date(month // 12, month % 12 + 1, 1)
-
-
-def day_of(at: datetime, zone: str) -> date:
-    return at.astimezone(rules_of(zone)).date()
 
 
 def read_period(typed: str, today: date) -> Period:

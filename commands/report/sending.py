@@ -17,6 +17,7 @@ from bot.budgets import today
 from bot.commands import Need
 from bot.daily import MAILED
 from bot.feature import Call, MessageContext
+from bot.moments.zones import day_in
 from bot.parse.tokenizer import split_list, split_words
 from bot.people import Group, Stage
 from bot.ports import NewAddresses
@@ -27,7 +28,7 @@ from bot.text.phrases import labelled, lines, of_group
 from bot.text.vocabulary import one_of
 from commands.report import content, views
 from commands.report.commands import ANSWERS, Due, Every, Schedule, Write
-from commands.report.periods import Period, day_of
+from commands.report.periods import Period
 from commands.report.show import period_of, written
 from commands.report.views import Written
 from storage import digests, news, outbox, record, reports
@@ -57,14 +58,14 @@ def _settings(tx: Session, group_id: int) -> Digest | None:
 
 def _running(rule: str, at: datetime, zone: str) -> Period:
     """The quarter or year in which a moment lies."""
-    return Period.of_months(day_of(at, zone), 12 if rule == RULES[Every.YEAR] else 3)
+    return Period.of_months(day_in(at, zone), 12 if rule == RULES[Every.YEAR] else 3)
 
 
 def _owed(settings: Digest | None, zone: str) -> Period | None:
     """After two missed quarters, one report is owed for both."""
     if settings is None or settings.told_from >= settings.told_at:
         return None
-    return Period(day_of(settings.told_from, zone), day_of(settings.told_at - datetime.resolution, zone))
+    return Period(day_in(settings.told_from, zone), day_in(settings.told_at - datetime.resolution, zone))
 
 
 def _receiving_group(tx: Session, receiver: str) -> Group | None:

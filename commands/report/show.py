@@ -10,6 +10,7 @@ from typing import Final
 from bot.blocks import Block, Button, Buttons, Heading, Paragraph, Quote, Small, button
 from bot.boundary import Reply
 from bot.feature import Call
+from bot.moments.zones import day_in
 from bot.parse.spec import spec_of
 from bot.refusals import Misread, malformed, not_found
 from bot.reports import Item, ReportContext, Section
@@ -18,7 +19,7 @@ from bot.text import Date, Day, Link, Text, Words
 from bot.text.phrases import lines, sentence
 from commands.report import content, views
 from commands.report.commands import Balance, Show, Write
-from commands.report.periods import Period, day_of, read_period
+from commands.report.periods import Period, read_period
 from commands.report.views import Written
 from storage import reports
 from storage.actions import Action
@@ -43,7 +44,7 @@ def period_of(call: Call[Session], typed: str) -> Period:
     """Raises Refusal where there is nothing to report: it has not begun, or the reader knows of no group then."""
     zone = call.group.zone
     try:
-        period = read_period(typed, day_of(call.at, zone))
+        period = read_period(typed, day_in(call.at, zone))
     except Misread as misread:
         raise malformed("period", misread.text) from None
     if period.begins(zone) > call.at:
@@ -63,7 +64,7 @@ def written(tx: Session, group_id: int, sent: reports.Sent) -> Written:
 
 def show(call: Call[Session], command: Show) -> Reply:
     tx, group = call.tx, call.group
-    period = period_of(call, command.period or str(day_of(call.at, group.zone).year))
+    period = period_of(call, command.period or str(day_in(call.at, group.zone).year))
     is_outside = call.is_outside or command.plain  # The text is copied for others.
     context = content.context_of(
         call.registry, tx, group, period, call.at, is_outside=is_outside, begins=call.begins
@@ -140,7 +141,7 @@ def _buttons(call: Call[Session], period: Period) -> Iterable[Button]:
 def _others(call: Call[Session], period: Period, every: list[Written]) -> tuple[Button, ...]:
     """This year and quarter, the ones before, and what people wrote. A page has room for more of these."""
     group = call.group
-    today, began = day_of(call.at, group.zone), max(call.begins, groups.profile(call.tx, group.id).created_at)
+    today, began = day_in(call.at, group.zone), max(call.begins, groups.profile(call.tx, group.id).created_at)
     usual = (Period.of_months(today, months, back) for months in (3, 12) for back in (0, 1))
     periods = dict.fromkeys((*usual, *(each.period for each in every)))
     known = [each for each in periods if each != period and each.ends(group.zone) > began]
@@ -155,7 +156,7 @@ def balance(call: Call[Session], command: Balance) -> Reply:
     """One part of the report."""
     group = call.group
     period, title = (
-        Period(day_of(call.at - LATELY, group.zone), day_of(call.at, group.zone)),
+        Period(day_in(call.at - LATELY, group.zone), day_in(call.at, group.zone)),
         Text("Last 3 months"),
     )
     if command.period:
@@ -173,7 +174,7 @@ def balance(call: Call[Session], command: Balance) -> Reply:
 def to_read(context: ReportContext[Session]) -> Iterable[Item]:
     """The newest report for a month: one that somebody wrote, or in January that of the last year."""
     tx, group = context.tx, context.group
-    year = Period.of_months(day_of(context.at, group.zone), 12, back=1)
+    year = Period.of_months(day_in(context.at, group.zone), 12, back=1)
     ended = year.ends(group.zone)
     if sent := reports.sent(tx, group.id, context.at - FRESH, 1):
         report = written(tx, group.id, sent[0])
@@ -197,7 +198,7 @@ def last_year(context: ReportContext[Session]) -> Iterable[Item]:
     """For the first *This week* of a year, where there is no pinned card. A private group has no page that everybody
     can open: there each reader gets a link of their own."""
     group, web = context.group, context.registry.web
-    year = Period.of_months(day_of(context.at, group.zone), 12, back=1)
+    year = Period.of_months(day_in(context.at, group.zone), 12, back=1)
     ended, read = year.ends(group.zone), Text("Read {year}", year=str(year))
     if web is None or context.since >= ended or not _was_there(context, ended):
         return
@@ -210,5 +211,5 @@ def last_year(context: ReportContext[Session]) -> Iterable[Item]:
 
 def on_group_page(call: Call[Session]) -> Iterable[Block]:
     """The way to the report of this year, which leads to all others."""
-    year = Period.of_months(day_of(call.at, call.group.zone), 12)
+    year = Period.of_months(day_in(call.at, call.group.zone), 12)
     yield Buttons((views.read(call.group, year, Text("Report for {year}", year=str(year))),))

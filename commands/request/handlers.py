@@ -244,9 +244,9 @@ def group_closes(call: Call[Session], event: GroupCloses) -> None:
 
 def consult(call: Call[Session], command: Consult) -> Reply:
     """The words of a private group never become a call that the public reads."""
-    request, since = command.request, call.group.public_from
+    request = command.request
     guards.may_hand_over(call, request)
-    if not command.question and since is not None and since <= call.at and not request.is_public:
+    if not command.question and call.group.was_public(call.at) and not request.is_public:
         text = Text(
             "This request is not public, and your call will be. Write the proposal in your own words."
         )

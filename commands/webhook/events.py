@@ -20,7 +20,7 @@ from bot.text.writer import PlainMarkup, write
 from bot.webhooks import WebhookRequest
 from commands.webhook.commands import Check, Compare
 from storage import news, outbox, webhooks
-from storage.groups import people, seats
+from storage.groups import people
 from storage.session import Session
 from storage.webhooks import Webhook
 
@@ -42,7 +42,7 @@ def compare(call: Call[Session], command: Compare) -> Reply:
     for webhook in webhooks.of_group(tx, group.id):
         before = webhooks.heard(tx, webhook.key, short)
         is_new = before is None and now.entry.at >= webhook.since
-        is_public = group.public_from is not None and group.public_from <= now.asked_at
+        is_public = group.was_public(now.asked_at)
         if before.digest == digest if before else not (is_new or is_public):
             continue
         is_carried_out = now.is_done and not (before and before.is_done)
@@ -130,8 +130,7 @@ def check(call: Call[Session], command: Check) -> Reply:
         return Reply(())
     backlog = webhooks.backlog(call.tx, webhook.address)
     if backlog.is_failing:
-        for seat in seats.coordinators(call.tx, webhook.group_id):
-            news.note(call.tx, seat.person_id, call.at, urgent=True)
+        news.note_coordinators(call.tx, webhook.group_id, call.at, urgent=True)
     elif backlog.waiting:
         outbox.cancel_timers(call.tx, Check.path, webhook.key)
         check_later(call, webhook)

@@ -7,9 +7,9 @@ from __future__ import annotations
 
 from datetime import UTC, datetime, time, timedelta
 from typing import Final, Protocol
-from zoneinfo import ZoneInfo
 
 from bot.blocks import Button
+from bot.daily import Rhythm
 from bot.frozen import frozen
 from bot.people import Group, Person, Role, Stage
 from bot.record.chain import Canonical
@@ -106,7 +106,7 @@ def _is_less(wanted: Position, seat: MemberSeat) -> bool:
 
 def last_day(moment: datetime, zone: str) -> datetime:
     """The day of this moment in a zone, as a term keeps it: it is the same day for all readers."""
-    return datetime.combine(moment.astimezone(ZoneInfo(zone)).date(), time(23, 59), UTC)
+    return datetime.combine(Rhythm(zone).day(moment), time(23, 59), UTC)
 
 
 def wanted_end(typed: datetime | None, role: Role, zone: str, at: datetime) -> datetime | None:

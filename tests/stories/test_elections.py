@@ -190,7 +190,7 @@ async def test_both_polls_close_at_the_end_of_a_day(
     world: World, closes: str, named: str, voted: str
 ) -> None:
     ana, ben = await group(world, "ben")
-    await ana.says("/group set zone:Asia/Tokyo")
+    assert (await ana.says("/group set zone:UTC+9")).ok
     assert f"{named} Dec, 23:59" in (await ana.says(f'/member elect "Who?" until:2028-12-31 {closes}')).text
     await stand(ben)
     heard = await world.passes(days=4 if closes else 15)

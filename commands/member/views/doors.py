@@ -9,7 +9,7 @@ from bot.boundary import Reply
 from bot.commands import Need
 from bot.people import Role
 from bot.text import Bold, Plural, Text, Usual, Words
-from bot.text.phrases import lines, of_group
+from bot.text.phrases import and_more, lines, of_group
 from bot.text.seat_words import capital, role_words
 from commands.member.views.members import coordinator_names, some
 from storage.groups.groups import Membership
@@ -111,7 +111,7 @@ def listed(waiting: Sequence[Need]) -> Reply:
     for need in waiting[:LISTED]:
         blocks += (Paragraph(need.text), Buttons(need.buttons))
     if more := len(waiting[LISTED:]):
-        blocks.append(Paragraph(Plural("And {n} more.", "And {n} more.", n=more)))
+        blocks.append(Paragraph(and_more(more)))
     return Reply(tuple(blocks))
 
 

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
-from functools import reduce
 
 from bot.blocks import Block, Button, Buttons, Heading, Paragraph, Small, Style, Table, button
 from bot.boundary import Reply
@@ -12,7 +11,7 @@ from bot.frozen import frozen
 from bot.offers import EDIT, NO, VOTE, YES
 from bot.people import Group, Invitation, Role
 from bot.text import Arg, Bold, Day, Plural, Text, Usual, Words, verbatim
-from bot.text.phrases import lines
+from bot.text.phrases import lines, with_commas
 from bot.text.seat_words import capital, role_words, stakeholder_words, term_day
 from commands.member.changes import WantedSeat
 from commands.member.views.members import some
@@ -104,11 +103,7 @@ def _described(each: Invited) -> Words:
         notes.append(Text("until {day}", day=term_day(wish.until)))
     if not notes:
         return verbatim(each.name)
-    return Text("{name} ({note})", name=each.name, note=reduce(_after_comma, notes))
-
-
-def _after_comma(before: Arg, note: Arg) -> Arg:
-    return Text("{names}, {name}", names=before, name=note)
+    return Text("{name} ({note})", name=each.name, note=with_commas(notes))
 
 
 def _table(invited: Sequence[Invited]) -> Table:

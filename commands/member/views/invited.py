@@ -10,7 +10,7 @@ from bot.commands import Need
 from bot.frozen import frozen
 from bot.people import Invitation
 from bot.text import Bold, Day, Plural, Text, Words, verbatim
-from bot.text.phrases import lines
+from bot.text.phrases import and_more, lines
 from storage.groups.seats import MemberSeat
 
 MOST = 20
@@ -34,7 +34,7 @@ def listed(group_id: int, invited: Sequence[Shown]) -> Reply:
     ordered = sorted(invited, key=lambda each: not each.is_refused)
     told = [_line(each) for each in ordered[:MOST]]
     if more := len(invited) - len(told):
-        told.append(Plural("And {n} more.", "And {n} more.", n=more))
+        told.append(and_more(more))
     blocks: list[Block] = [Paragraph(lines(Text("{label}", label=Bold(label)), *told))]
     again = [each.seat for each in ordered if each.seat.invitation == Invitation.SENT and not each.seat.until]
     if again:

@@ -10,7 +10,7 @@ from zoneinfo import ZoneInfo
 from bot.charter_values import read_ratio
 from bot.feature import Call
 from bot.moments import Ambiguous, Purpose, Unreadable, read_moment
-from bot.moments.zones import local, rules_of
+from bot.moments.zones import day_in, local
 from bot.parse.lists import read_list
 from bot.parse.tokenizer import join_list
 from bot.refusals import Fault, Refusal
@@ -185,9 +185,7 @@ def _span(call: Call[Session], typed: str, now: datetime) -> tuple[datetime, dat
 def _stamp(call: Call[Session], typed: str, now: datetime) -> str:
     """A day without an hour is the whole day. Raises as `_span`."""
     first, last = _span(call, typed, now)
-    return stamp_of(
-        last.astimezone(rules_of(call.reader.zone)).date() if last - first > _MOST_OF_A_DAY else last
-    )
+    return stamp_of(day_in(last, call.reader.zone) if last - first > _MOST_OF_A_DAY else last)
 
 
 def _options_at(call: Call[Session], options: Sequence[str], typed: str) -> list[int]:

@@ -57,7 +57,7 @@ def notification(announced: Sequence[Announced]) -> Words:
 def _line(announced: Announced) -> State:
     poll, outcome, card = announced
     if outcome.stands_alone:
-        more = (Text("{question}", question=Link(Text("Details"), card)),) if card else ()
+        more = (Text("{question}", question=Link(poll.short, card)),) if card else ()
         return replace(outcome.line, text=sentences(outcome.text, *more))
     return State(Text("{word}:", word=outcome.word), _linked(poll, card), outcome.tone)
 

@@ -9,7 +9,7 @@ from bot.commands import Need
 from bot.offers import undo
 from bot.refusals import Refusal, Why, use_a_button
 from bot.text import Bold, Plural, Text, Words
-from bot.text.phrases import lines, marked, said, who
+from bot.text.phrases import and_more, lines, marked, said, who
 from commands.poll.views import words
 from commands.poll.views.words import button
 from storage.polls.polls import Poll
@@ -41,7 +41,7 @@ def listed(organisations: Sequence[Organisation], people: Sequence[Signatory], m
         if names:
             yield Paragraph(lines(Text("{label}", label=Bold(label)), *names))
     if more:
-        yield Paragraph(Text("And {k} more.", k=more))
+        yield Paragraph(and_more(more))
 
 
 def _organisation(signed: Organisation) -> Words:

@@ -8,6 +8,7 @@ from bot.blocks import Block, Button, Buttons, Paragraph, select
 from bot.parse.forms import MOST_FIELDS
 from bot.text import At, Bold, Code, Plural, Text, Words, listing
 from bot.text.phrases import lines
+from bot.text.short import cut
 from commands.poll.rules.ballots import choices
 from commands.poll.rules.methods import AGREE, LIVE, OBJECT, YES, Method
 from commands.poll.rules.part_lists import write_numbers
@@ -177,16 +178,11 @@ def listed(
 
 
 def part_label(part: Poll) -> Words:
-    return Text("{part} {title}", part=part.part, title=_short(part))
+    return Text("{part} {title}", part=part.part, title=cut(part.question, LONGEST))
 
 
 def _line(part: Poll, state: Words | None) -> Words:
     number = Bold(part.part)
     if state is None:
-        return Text("{part} {title}", part=number, title=_short(part))
-    return Text("{part} {title}: {state}", part=number, title=_short(part), state=state)
-
-
-def _short(part: Poll) -> str:
-    title = part.question
-    return title if len(title) <= LONGEST else f"{title[: LONGEST - 1].rstrip()}…"
+        return Text("{part} {title}", part=number, title=cut(part.question, LONGEST))
+    return Text("{part} {title}: {state}", part=number, title=cut(part.question, LONGEST), state=state)

@@ -50,6 +50,8 @@ async def test_people_move_in_stand_vote_and_read_the_result(site: Site) -> None
     await ana.says("/vote P-3 Hla")
     told = await letters(site, days=4)
     assert "coordinator until Sun 31 Dec 2028" in text_of(told[HLA])
+    assert told[KAJA]["Subject"] == "Elected: Hla"
+    assert "Elected: Hla" in text_of(told[KAJA])
     assert "Elected: Hla" in (await site.visitor().reads("/harmattan/P-3")).said
     assert "Hla, until Sun 31 Dec 2028" in (await site.visitor().reads("/harmattan")).said
 
