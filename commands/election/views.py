@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from functools import reduce
 
 from bot.blocks import Block, Button, Buttons, Entry, Paragraph, State, button
 from bot.boundary import Reply
@@ -11,8 +10,8 @@ from bot.commands import Need
 from bot.offers import undo
 from bot.people import Role
 from bot.text import Arg, At, Bold, Plural, Text, When, Words, listing, verbatim
-from bot.text.phrases import lines, of_group, said, sentence, who
-from bot.text.seat_words import in_a_row, role_words, term_day
+from bot.text.phrases import first_few, lines, of_group, said, sentence, who, with_commas
+from bot.text.seat_words import in_a_row, role_words, term_day, with_term
 from storage.groups.seats import MemberSeat
 from storage.groups.terms import Position
 from storage.polls.elections import Candidate, Election, Stage
@@ -54,14 +53,11 @@ def elect_button(group_id: int) -> Button:
 
 
 def names(holders: Sequence[MemberSeat]) -> Words:
-    more: tuple[Arg, ...] = ()
-    if len(holders) > NAMED:
-        more = (Plural("{n} more", "{n} more", n=len(holders) - NAMED),)
-    return Text("{answers}.", answers=listing(*(seat.name for seat in holders[:NAMED]), *more))
+    return Text("{answers}.", answers=first_few([seat.name for seat in holders], NAMED))
 
 
 def place(election: Election) -> Words:
-    return Text("{role} until {day}", role=role_words(election.gives), day=term_day(election.until))
+    return with_term(role_words(election.gives), election.until)
 
 
 def holder(seat: MemberSeat) -> Words:
@@ -83,8 +79,8 @@ def about(election: Election, going: Sequence[MemberSeat]) -> Paragraph:
     if election.per_organisation:
         texts.append(
             Plural(
-                "One organisation has {n} place at most. Who is one too many comes after all others.",
-                "One organisation has {n} places at most. Who is one too many comes after all others.",
+                "One organisation has {n} place at most.",
+                "One organisation has {n} places at most.",
                 n=election.per_organisation,
             )
         )
@@ -99,12 +95,12 @@ def posted(poll: PollBase, election: Election, going: Sequence[MemberSeat]) -> R
 
 
 def question(standing: Sequence[str], election: Election) -> Words:
-    """Where there are not more names than places. It is kept, so its date is written in full."""
+    """Where there is a place for everybody."""
     return Text(
-        "Do you elect {names}? Role: {role}, until {day}.",
+        "Do you elect {names} as {role} until {day}?",
         names=listing(*standing),
         role=role_words(election.gives),
-        day=f"{election.until:%Y-%m-%d}",
+        day=term_day(election.until),
     )
 
 
@@ -121,15 +117,9 @@ def candidates(everybody: Sequence[Candidate], *, with_statements: bool, is_over
             notes.append(Text("followed later"))
         name = Bold(who(each.name))
         title = (
-            Text("{name}: {term}.", name=name, term=reduce(_after_comma, notes))
-            if notes
-            else Text("{who}", who=name)
+            Text("{name}: {term}.", name=name, term=with_commas(notes)) if notes else Text("{who}", who=name)
         )
         yield Paragraph(lines(title, said(each.statement)) if each.statement and with_statements else title)
-
-
-def _after_comma(before: Arg, note: Arg) -> Arg:
-    return Text("{names}, {name}", names=before, name=note)
 
 
 def stands(poll: PollBase, statement: str) -> Reply:
