@@ -105,7 +105,7 @@ def is_plain(text: str, wording: Wording, *, is_first: bool) -> bool:
     if pattern(_CORRECTS).search(text) or pattern(_TORN).search(text):
         return False
     if wording is Wording.PROPOSAL:
-        is_word = count == 1 and text.isascii()
+        is_word = text.isascii() and text.isalnum()
         return not (is_small or is_word or pattern(f"{_POLITE}|{_ME}|{_POINTS}").search(text))
     return not (is_first and is_small and (pattern(ASKS).search(text) or pattern(_PERSON).search(text)))
 
@@ -170,7 +170,14 @@ def _is_plain(ready: PreparedCommand[T], param: Param) -> bool:
             return False  # The date may go on: `15 min ahead of the call`, `thursday 1700Z`.
     if first in ready.spec.path.split()[1:] or _choice_before(ready, text):
         return False
+    if wording is Wording.PROPOSAL and ready.spec.command.makes and _names_verb(ready):
+        wording = Wording.SENTENCE
     return is_plain(text, wording, is_first=_is_first(ready, text))
+
+
+def _names_verb(ready: PreparedCommand[T]) -> bool:
+    """`poll open …` says that it is a new one. `poll …` does not."""
+    return " " in ready.spec.path and f"{ready.spec.path} " in ready.request.line.casefold()
 
 
 def _choice_before(ready: PreparedCommand[T], text: str) -> Param | None:
@@ -183,7 +190,7 @@ def _choice_before(ready: PreparedCommand[T], text: str) -> Param | None:
 def _things_meant(call: Call[T], ready: PreparedCommand[T], *, is_doubted: bool) -> Sequence[Suggestion]:
     """What is there already, where a line that makes a new one may be about it: `call close`, `meeting 15:00`."""
     kind = ready.spec.command.makes
-    if not kind or call.group_or_none is None:
+    if not kind or call.group_or_none is None or _names_verb(ready):
         return ()
     text = next((ready.given[each.name] for each in ready.loose_texts), "")
     is_any = ready.lacks_verb or (

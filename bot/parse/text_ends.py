@@ -6,7 +6,7 @@ import re
 from collections.abc import Callable, Sequence
 from typing import Final
 
-from bot.commands import Choice, Flag, Length, Line, Lines, Moment, Parsed
+from bot.commands import Choice, Flag, Length, Line, Lines, Moment
 from bot.moments.checks import ABOUT, BOUNDS, OF, UNTIL, is_clear, is_date, is_rhythm, is_time
 from bot.moments.lengths import minutes_in
 from bot.parse.free_words import KNOWN, LONGEST_CHOICE, WordPlacer
@@ -274,8 +274,6 @@ class TextTrimmer(WordPlacer):
         answers = self.only(takes_list)
         if answers is not None and answers.name in self._spec.command.form and re.search(_SEPARATOR, typed):
             return True
-        if isinstance(text.kind, Parsed) and is_mention(words[-1]):
-            return True  # `rota create facilitator @ana @ben`
         if text.name not in CONTENT or not isinstance(text.kind, Line):
             return False
         end = len(words) - 1 if is_mention(words[-1]) else 0

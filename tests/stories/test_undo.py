@@ -95,7 +95,7 @@ async def test_an_objection_is_taken_back_by_its_own_button(world: World) -> Non
     await began(world)
     ana, ben = world.people("ana", "ben")
     await ana.says('/poll "Green tea?" friday')
-    await ben.says("/object P-1 It stains")
+    await ben.says("/object P-1 It is too dark")
     assert (await ben.says("/undo")).text == "There is no Undo for what you did last.\n[1] Withdraw"
     assert (await ben.presses("Withdraw")).text.startswith("Withdrawn.")
 
