@@ -223,6 +223,8 @@ class Entry:
     """The day that lists and citations name, where it is not `at`: that of a meeting."""
     address: str = ""
     """Of its group, in a list that has things of several groups."""
+    shown_by: Button | None = None
+    """Where its title leads, if it has no id."""
 
     @property
     def line(self) -> Text:

@@ -50,7 +50,7 @@ class News:
 
 
 def linked(title: Arg, group_id: int, short: str) -> Arg:
-    """A title in an e-mail. It leads to the public page of its thing, or else it is the reader's own link."""
+    """A title that leads to the page of its thing. In an e-mail: to the public one, or by the reader's own link."""
     return (
         Link(title, MessageRef(ChannelRef(MAILED, "", f"{GROUP_MARK}{group_id}"), short)) if short else title
     )

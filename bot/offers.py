@@ -183,6 +183,10 @@ def page_link(label: Arg, address: str, page: str = "") -> Words:
     return Text("{link}", link=Link(label, to) if address else label)
 
 
+def members(group_id: int) -> Button:
+    return Button(Text("Members"), "member list", (("group", str(group_id)),))
+
+
 def search(path: str) -> Buttons:
     """A field for words to search for, on a page: a value that is empty is asked for there."""
     return Buttons(

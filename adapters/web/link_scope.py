@@ -103,7 +103,7 @@ class LinkScope(Generic[T]):
 
         def limited(entry: Entry) -> Entry:
             buttons = (each for each in entry.buttons if self._is_about(page, each.path, dict(each.values)))
-            return replace(entry, buttons=tuple(buttons), address="")
+            return replace(entry, buttons=tuple(buttons), address="", shown_by=None)
 
         entries = (limited(block) for block in blocks if isinstance(block, Entry))
         return tuple(entry for entry in entries if entry.buttons)

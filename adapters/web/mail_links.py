@@ -4,10 +4,9 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping, Sequence
-from contextlib import suppress
 from dataclasses import field
 from html import escape, unescape
-from typing import Final
+from typing import Final, NamedTuple
 
 from adapters.web.links import Links, Pass
 from adapters.web.markup import PLATFORM, LetterMarkup
@@ -17,9 +16,10 @@ from bot.blocks import Block
 from bot.boundary import Door, Reader, Request
 from bot.commands import A_YEAR
 from bot.engine import Engine
+from bot.feature import Call
 from bot.frozen import frozen
 from bot.news import GROUP_MARK
-from bot.parse.spec import GROUP
+from bot.parse.spec import GROUP, spec_of
 from bot.ports import T
 from bot.refusals import Refusal
 from bot.text.plain import plain
@@ -46,6 +46,28 @@ def _path(to: MessageRef) -> str:
     return "/".join(("", *filter(None, (to.channel.channel, to.message))))
 
 
+class FoundPage(NamedTuple):
+    """The command that shows a thing, and its values."""
+
+    path: str
+    given: dict[str, str]
+    is_public: bool
+
+
+def find_page(call: Call[T], short: str) -> FoundPage | None:
+    """Of the thing with this short id. None where there is no such thing, or it has no page."""
+    registry = call.registry
+    if (command := registry.shown_by(short)) is None or short[1:2] != "-":
+        return None
+    kind, _ = registry.letters[short[0].casefold()]
+    try:
+        thing = registry.records[kind].find(call, short, False)
+    except Refusal:
+        return None
+    given = {GROUP: str(call.group.id), spec_of(command).params[0].name: thing.key}
+    return FoundPage(command.path, given, gate.is_public(registry, call.group, kind, thing, call.at))
+
+
 async def title_links(
     engine: Engine[T], links: Links, account: AccountRef, blocks: Sequence[Block]
 ) -> dict[str, str]:
@@ -67,17 +89,10 @@ async def title_links(
                 urls[_path(to)] = links.link(Pass(account.user, report.path, given, is_limited=True))
                 continue
             call = engine.call(tx, Request("", account, ChannelRef.private(account), Door.PRESS), given)
-            kind, _ = engine.registry.letters[to.message[0].casefold()]
-            with suppress(Refusal):
-                thing = engine.registry.records[kind].find(call, to.message, False)
-                if gate.is_public(engine.registry, call.group, kind, thing, call.at):
-                    urls[_path(to)] = f"{links.url}/{call.group.address}/{to.message}"
-                else:
-                    show = next(
-                        each for each in engine.specs.values() if to.message[:2] in each.command.pages
-                    )
-                    given[show.params[0].name] = thing.key
-                    urls[_path(to)] = links.link(Pass(account.user, show.path, given, is_limited=True))
+            if found := find_page(call, to.message):
+                own = Pass(account.user, found.path, found.given, is_limited=True)
+                public = f"{links.url}/{call.group.address}/{to.message}"
+                urls[_path(to)] = public if found.is_public else links.link(own)
         return urls
 
     return await engine.store.read(look) if titles else {}

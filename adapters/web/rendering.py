@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace
 from html import escape
@@ -37,6 +38,7 @@ from bot.frozen import frozen
 from bot.offers import PICK
 from bot.parse.token import pack, unpack
 from bot.text import Day, Text, Words
+from bot.text.phrases import each_line
 from bot.text.writer import PlainMarkup, write
 
 LONG = 90
@@ -68,6 +70,11 @@ def hidden(**values: str) -> Html:
             for name, value in values.items()
         )
     )
+
+
+def without_links(html: str) -> Html:
+    """For the inside of a link or a button."""
+    return Html(re.sub(r"</?(?:a|button)\b[^>]*>", "", html))
 
 
 def _as_it_is(line: str) -> None:
@@ -216,15 +223,13 @@ class Renderer:
                 assert_never(block)
 
     def _entry(self, entry: Entry) -> str:
-        """What waits has its buttons in place of a date. Without an id it is only a text."""
+        """What waits has its buttons in place of a date."""
         title, at = self.say(entry.title), f"/{entry.address}" if entry.address else self.at
         to = escape(f"{at}/{entry.id}") if at and entry.id else ""
-        parts = [
-            f'<p class="title"><a href="{to}">{title}</a></p>' if to else f'<p class="title">{title}</p>'
-        ]
-        if not entry.id:
-            parts = []
-        elif not entry.buttons:
+        if link := to or (entry.shown_by and escape(self.leads(entry.shown_by))):
+            title = f'<a href="{link}">{without_links(title)}</a>'
+        parts = [f'<p class="title">{title}</p>']
+        if entry.id and not entry.buttons:
             day = self.say(Text("{day}", day=Day(entry.on or entry.at)))
             parts.insert(0, f'<p class="id"><bdi>{escape(entry.id)}</bdi> · {day}</p>')
         if text := self.say(entry.text):
@@ -393,6 +398,18 @@ def _take_beside(blocks: list[Block]) -> list[Block]:
         start, end = facts - (facts > 0 and isinstance(blocks[facts - 1], Heading)), facts + 1
     taken, blocks[start:end] = blocks[start:end], []
     return taken
+
+
+def first_line(blocks: Iterable[Block]) -> Words:
+    """What names a page, or says what was done."""
+    for block in blocks:
+        if isinstance(block, Heading | Paragraph):
+            return block.text
+        if isinstance(block, State):
+            return block.line
+        if isinstance(block, Quote):
+            return each_line(block.text)[0]
+    return Text("Inbox")
 
 
 def form_button(blocks: Iterable[Block]) -> Button | None:

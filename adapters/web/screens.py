@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import replace
 from typing import Final, Generic
 
@@ -15,10 +15,10 @@ from adapters.web.heads import new_page, own_head
 from adapters.web.links import Links, Pass, Use
 from adapters.web.openings import Openings
 from adapters.web.pages import Guest
-from adapters.web.rendering import NOTHING, OPENS, Html, Renderer, hidden
+from adapters.web.rendering import NOTHING, OPENS, Html, Renderer, first_line, hidden, without_links
 from adapters.web.typed_lines import TypedLines
 from bot.addresses import ChannelRef
-from bot.blocks import Block, Button, Heading, Paragraph, State
+from bot.blocks import Button, Heading
 from bot.boundary import Answer, Door, Field, Form, Input, Reader, Reply, Request, parameters
 from bot.commands import Record
 from bot.engine import Engine
@@ -124,7 +124,7 @@ class Screens(Generic[T]):
             reader=answer.reader, at=f"/{address}" if address else "", hidden=guest.hidden,
             here=answer.entry.id if isinstance(answer, Reply) and answer.entry and address else "",
             typed=TypedLines(self.engine).read, opens=openings.opens,
-            leads=_nowhere if who.by_link else openings.address,
+            leads=_nowhere if who.by_link and (is_limited or not guest.is_member) else openings.address,
         )  # fmt: skip
         if isinstance(answer, Form):
             main, title = self.form(answer, guest, given), answer.question or answer.title
@@ -146,7 +146,11 @@ class Screens(Generic[T]):
 
     async def about(self, who: Pass, request: Request, reply: Reply) -> Markup | Html:
         """The thing that somebody began or answered, which leads to its page."""
-        say, group = _say(reply.reader), (await self.call(request)).group_or_none
+        group = (await self.call(request)).group_or_none
+
+        def say(title: Words) -> Html:
+            return without_links(_say(reply.reader)(title))
+
         if reply.entry is not None and group is not None and group.address:
             return _LINKED.format(address=group.address, id=reply.entry.id, title=say(reply.entry.title))
         look = self._showing(who, request)
@@ -216,13 +220,3 @@ def _opened(field: Field) -> Field:
 
 def _say(reader: Reader) -> Callable[[Words], Html]:
     return lambda words: Html(Renderer(reader=reader).say(words))
-
-
-def first_line(blocks: Iterable[Block]) -> Words:
-    """What names a page, or says what was done."""
-    for block in blocks:
-        if isinstance(block, Heading | Paragraph):
-            return block.text
-        if isinstance(block, State):
-            return block.line
-    return Text("Inbox")

@@ -17,6 +17,7 @@ from adapters.web.frame import Frame
 from adapters.web.limits import RateLimit, SlowMail
 from adapters.web.links import LIFE, Damaged, Ended, Links, Pass, Use
 from adapters.web.mail import Letter, Mail
+from adapters.web.markup import PLATFORM
 from adapters.web.origin import network
 from adapters.web.rendering import NOTHING, Html, hidden
 from adapters.web.server import redirect
@@ -35,6 +36,7 @@ from bot.refusals import GatewayError
 from bot.system import new_key
 from bot.text import Text, Words
 from bot.text.catalog import known_language
+from bot.text.phrases import unlinked
 from bot.text.writer import PlainMarkup, write
 
 log = logging.getLogger(__name__)
@@ -93,6 +95,12 @@ ASKING: Final = Errand(
 ENTERING: Final = Errand(
     *_ENTER,
     lambda address: Text("Open the link that we sent to {address}, and you are in.", address=address),
+)
+JOINING: Final = replace(
+    ENTERING,
+    subject=Text("Confirm that you want to join a group"),
+    said=Text("With this link you ask to join. It is good for 30 days."),
+    label=Text("Join"),
 )
 POSTING: Final = Errand(
     Text("One more press posts what you wrote"),
@@ -246,14 +254,20 @@ class SignIn(Generic[T]):
         )
 
     def _errand(self, who: Pass) -> Errand:
-        if who.name and not joins(self._engine.specs[who.path]):
-            return POSTING
+        if who.name:
+            return JOINING if joins(self._engine.specs[who.path]) else POSTING
         return ENTERING if who.user else ASKING
 
     async def _send_links(self, mail: str, who: Pass, reader: Reader, errand: Errand) -> None:
         passes = [who] if who.user else [Pass(account.user) for account in await self.known_by(mail)]
         here = urlsplit(self._links.url).hostname or ""
         asked = Text("You asked for it on {here}. You did not ask? Delete this e-mail.", here=here)
+        if who.name and who.place:  # Anybody can type any address: the name stands inside, quoted.
+            request = Request("", who.account, ChannelRef(PLATFORM, "", who.place), Door.PAGE)
+            call = await self._engine.store.read(lambda tx: self._engine.call(tx, request, {}))
+            if group := call.group_or_none:
+                whose = Text("It is about the group “{group}”.", group=unlinked(group.name))
+                asked = Text("{said} {sentence}", said=whose, sentence=asked)
         for each in passes:
             link = self._links.link(each)
             if len(link) > _LONGEST:  # It carries what they wrote.

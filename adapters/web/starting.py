@@ -3,7 +3,7 @@ Nothing is kept before that: the pages carry what was typed."""
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from enum import StrEnum
 from ipaddress import ip_address
@@ -11,7 +11,7 @@ from typing import Final, Generic
 
 from markupsafe import Markup
 
-from adapters.web.forms import form_html, read_request, with_faults
+from adapters.web.forms import field_html, form_html, read_request, with_faults
 from adapters.web.frame import Frame
 from adapters.web.guides import RECIPE
 from adapters.web.links import Damaged, Ended, Links, Pass
@@ -44,8 +44,8 @@ _WHO_ARE_YOU: Final = (
 )
 _TITLE: Final = Text("Start a group")
 _PREVIEW: Final = Markup("""{shown}
-<form method="post" action="/start">{hidden}
-<p class="row">{go} <button name="do" value="change">{change}</button></p></form>
+<form method="post" action="/start">{hidden}{fields}
+<p class="row">{go} <button name="do" value="change" formnovalidate>{change}</button></p></form>
 <p class="small">{note}</p>""")
 _SEND: Final = Markup('<button class="go" name="do" value="mail">{label}</button>')
 _START: Final = Markup('<button class="go" formaction="/do" name="f-send" value="yes">{label}</button>')
@@ -126,7 +126,10 @@ class Starting(Generic[T]):
                 return await self._form(posted.page, arrived, given | typed, (Fault(MAIL, why),))
 
             return await self._sign_in.invite(who.mail, path, arrived, _errand(given, answer), again)
-        return self._preview(posted.page, given | typed, answer)
+        last = await self._engine.form(self._request(who, arrived, {**given, "send": "yes"}), keep=False)
+        return self._preview(
+            posted.page, given | typed, answer, last.fields if isinstance(last, Form) else ()
+        )
 
     async def may_start(self, who: Pass, address: str) -> bool:
         if not self._sign_in.works or self._who is WhoStarts.NOBODY or self._links.unreachable is not None:
@@ -177,8 +180,7 @@ class Starting(Generic[T]):
         if not isinstance(form, Form):
             return self._drawn(Renderer(reader=form.reader).page(form.blocks), form.reader, 403)
         if not who.user:
-            *fields, zone = form.fields
-            form = replace(form, fields=(*fields, *_WHO_ARE_YOU, zone)).filled(given)
+            form = replace(form, fields=(*form.fields, *_WHO_ARE_YOU)).filled(given)
         form = with_faults(form, faults)
         asked = {field.name for field in form.fields}
         kept = {f"f-{name}": value for name, value in known.items() if name not in asked}
@@ -186,7 +188,10 @@ class Starting(Generic[T]):
         renderer = Renderer(reader=form.reader, hidden=marks)
         return self._drawn(form_html(form, renderer, action="/start"), form.reader, 409 if faults else 200)
 
-    def _preview(self, who: Pass, given: Mapping[str, str], answer: Reply) -> HttpResponse:
+    def _preview(
+        self, who: Pass, given: Mapping[str, str], answer: Reply, fields: Sequence[Field]
+    ) -> HttpResponse:
+        """`fields`: what is asked at last."""
         renderer = Renderer(reader=answer.reader)
         people = _people(answer)
         shown: tuple[Block, ...] = (Heading(Text("Start {group}?", group=given.get("name", ""))),)
@@ -208,6 +213,7 @@ class Starting(Generic[T]):
         main = _PREVIEW.format(
             shown=renderer.page(shown), hidden=hidden(once=self._links.page(who), path=START, **marks), go=go,
             change=Html(renderer.say(Text("Change"))), note=Html(renderer.say(note)),
+            fields=Html("".join(field_html(each, renderer) for each in fields)),
         )  # fmt: skip
         return self._drawn(main, answer.reader)
 

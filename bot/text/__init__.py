@@ -215,6 +215,8 @@ def with_each(words: Words, change: Callable[[Arg], Arg]) -> Words:
                 return with_each(arg, change)
             case Bold() | Quoted():
                 return type(arg)(within(arg.arg))
+            case Link():
+                return Link(within(arg.arg), arg.to)
             case Listing():
                 return Listing(tuple(map(within, arg.items)))
             case _:

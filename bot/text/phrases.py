@@ -50,7 +50,10 @@ def supporters(count: int, needs: int) -> Words:
 
 def of_group(elsewhere: str, need: Words) -> Words:
     """What waits for somebody. `elsewhere` names its group, if that is another one than here."""
-    return Text("{group}: {need}", group=elsewhere, need=need) if elsewhere else need
+    if not elsewhere:
+        return need
+    first, *rest = each_line(need)
+    return lines(Text("{group}: {need}", group=elsewhere, need=first), *rest)
 
 
 def who(name: str) -> Words:

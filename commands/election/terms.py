@@ -6,6 +6,7 @@ from collections.abc import Iterable, Mapping
 from datetime import datetime
 from typing import Any
 
+from bot import offers
 from bot.blocks import Block, Facts, button
 from bot.boundary import Reply
 from bot.commands import Need
@@ -104,7 +105,9 @@ def needs(call: Call[Session]) -> Iterable[Need]:
                 sentence=views.names(over),
             )
             elsewhere = groups.elsewhere(tx, call.group_or_none, mine.id)
-            yield Need(of_group(elsewhere, text), buttons, key=f"terms {mine.id}")
+            yield Need(
+                of_group(elsewhere, text), buttons, key=f"terms {mine.id}", page=offers.members(mine.id)
+            )
 
 
 def _being_elected(tx: Session, group_id: int, at: datetime) -> set[Role]:

@@ -147,7 +147,7 @@ def can_stand(poll: PollBase, elsewhere: str) -> Need:
     until = of_group(elsewhere, Text("Stand by {closes}.", closes=At(poll.closes_at)))
     listed = Entry(poll.short, verbatim(poll.question), until, poll.closes_at, buttons=(stand_button(poll),))
     buttons = stand_button(poll), details_button(poll)
-    return Need(of_group(elsewhere, text), buttons, due=poll.closes_at, entry=listed)
+    return Need(of_group(elsewhere, text), buttons, due=poll.closes_at, page=listed)
 
 
 # Later
@@ -173,7 +173,7 @@ def next_in_vote(
         _button(poll, Text("Ask {name}", name=follower.name), "election follow", step="ask"),
         _button(poll, Text("Leave it free"), "election follow", step="free"),
     )
-    return Need(of_group(elsewhere, text), buttons, key=f"{poll.key} {follower.participant}")
+    return Need(of_group(elsewhere, text), buttons, key=f"{poll.key} {follower.participant}", page=poll.short)
 
 
 def asked_to_follow(poll: PollBase, election: Election, elsewhere: str) -> Need:
@@ -182,7 +182,7 @@ def asked_to_follow(poll: PollBase, election: Election, elsewhere: str) -> Need:
         _button(poll, Text("Accept"), "election follow", step="accept"),
         _button(poll, Text("Decline"), "election follow", step="decline"),
     )
-    return Need(of_group(elsewhere, text), buttons, names=True, key=f"{poll.key} follow")
+    return Need(of_group(elsewhere, text), buttons, names=True, key=f"{poll.key} follow", page=poll.short)
 
 
 def stay(coordinators: Sequence[str]) -> Words:

@@ -251,9 +251,6 @@ def needs(call: Call[Session]) -> Iterable[Need]:
             is_news = link.changed_by != group.id and link.changed_at > at - LATELY
             if decides or is_news or (until is not None and until <= at < until + LATELY):
                 text = of_group(groups.elsewhere(tx, call.group_or_none, group.id), views.stands(link, at))
-                buttons = (
-                    views.buttons(link, group.id)
-                    if decides
-                    else (button(Text("Details"), Show.path, group.id),)
-                )
-                yield Need(text, buttons, key=link.key if is_larger else f"{link.key} {group.id}")
+                show = button(Text("Details"), Show.path, group.id)
+                buttons = views.buttons(link, group.id) if decides else (show,)
+                yield Need(text, buttons, key=link.key if is_larger else f"{link.key} {group.id}", page=show)

@@ -8,7 +8,7 @@ from bot.blocks import Area, Block, Button, Buttons, Entry, Facts, Heading, Para
 from bot.boundary import Reply
 from bot.charters import read_charter
 from bot.feature import Call
-from bot.offers import page_link
+from bot.offers import members, page_link
 from bot.people import Stage
 from bot.text import Day, Plural, Text, Words, listing, verbatim
 from bot.text.phrases import rules_name, what_waits
@@ -31,7 +31,8 @@ def show(call: Call[Session]) -> Reply:
         [need for need in call.registry.waiting(call) if need.group in (group.id, None)] if is_home else []
     )
     waiting = [need.on_page(call.at) for need in needs[:WAITING]]
-    blocks, rows, links = _parts(call, {need.entry.id for need in needs[:WAITING] if need.entry})
+    # A decision keeps its line among the results.
+    blocks, rows, links = _parts(call, {each.id for each in waiting if not each.id.startswith("D-")})
     facts = Facts(tuple({**dict(_facts(call)), **dict(rows)}.items()))
     beside = Heading(Text("Who we are"), Area.BESIDE)
     purpose = (Paragraph(verbatim(about)),) if about else ()
@@ -108,7 +109,7 @@ def _facts(call: Call[Session]) -> Iterator[Row]:
 def _ways_on(call: Call[Session], links: Sequence[Button]) -> Buttons:
     group_id, buttons = call.group.id, []
     if not call.is_public:
-        buttons.append(button(Text("Members"), "member list", group_id))
+        buttons.append(members(group_id))
     if call.coordinates and call.group.stage is not Stage.CLOSED:
         buttons.append(button(Text("Manage group"), "manage", group_id))
     return Buttons((*buttons, *links, button(Text("Record"), "record verify", group_id)))

@@ -19,7 +19,7 @@ from bot.people import own_zone
 from bot.ready import press_button
 from bot.refusals import Fault, Refusal, not_allowed
 from bot.text import Bold, Text
-from commands.group.commands import ABOUT, PASTED, QUESTION, WHAT_FOR, Create, Rules
+from commands.group.commands import ABOUT, CITY_HINT, PASTED, QUESTION, WHAT_FOR, Create, Rules
 from commands.group.rules import address_of, is_address
 from storage.groups import groups
 from storage.session import Session
@@ -98,13 +98,15 @@ def _does(call: Call[Session], field: str, path: str, **values: str) -> Reply:
 
 
 def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
-    """Everything in one form. Where all is said, it only asks whether to begin."""
+    """The first form has all but the city. The last step asks for that, and whether to begin."""
     _may_start(call)
+    fields, given = {field.name: field for field in form.fields}, call.request.given
+    city = replace(fields["zone"], required=True, hint=CITY_HINT, value=given.get("zone", ""))
     if known.get("send"):
         submit = Text("Start and invite") if known.get("people") else Text("Start group")
         title = Text("Start {group}", group=known.get("name", ""))
-        return replace(form, title=title, question=title, submit=submit, fields=())
-    fields = {field.name: field for field in form.fields}
+        has_zone = known.get("zone") or (not city.value and own_zone(call.person, call.request.known))
+        return replace(form, title=title, question=title, submit=submit, fields=() if has_zone else (city,))
     name, rules = fields["name"], replace(fields["rules"], required=True, hint=None)
     ask = Field("ask", Text("First question"), hint=Text("It stands in the invitation."), most=QUESTION)
     people = Field(
@@ -113,12 +115,7 @@ def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
     )  # fmt: skip
     named = " | ".join(known.get("stakeholders", ()))
     stakeholders = (Field("stakeholders", Text("Stakeholder groups"), value=named),) if named else ()
-    zone = (
-        ()
-        if own_zone(call.person, call.request.known)
-        else (replace(fields["zone"], required=True, hint=None),)
-    )
-    typed = call.request.given.get("turnout", "")
+    typed = given.get("turnout", "")
     asked = (
         name,
         Field("about", WHAT_FOR, hint=Text("One sentence. It stands on the page of the group."), most=ABOUT),
@@ -127,8 +124,7 @@ def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
         replace(rules, value=rules.value or Rules.MAJORITY.value),
         turnout.number_field(typed) if turnout.asks_for_number(typed) else turnout.menu(known.get("turnout")),
         *stakeholders,
-        *zone,
+        *((city,) if city.value else ()),
     )
-    given = call.request.given
     filled = tuple(replace(field, value=field.value or given.get(field.name, "")) for field in asked)
     return replace(form, title=Text("Start a group"), submit=Text("Continue"), fields=filled)

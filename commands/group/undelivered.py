@@ -34,7 +34,8 @@ def needs(call: Call[Session]) -> Iterable[Need]:
                 *((remove_button(mine.id, channel),) if gone else ()),
                 *((again,) if can_be_posted_again(trouble, is_given_up=is_given_up) else ()),
             )
-            yield Need(explain(trouble, channel, is_given_up=is_given_up), buttons, trouble=True)
+            text = explain(trouble, channel, is_given_up=is_given_up)
+            yield Need(text, buttons, trouble=True, page=button(Text("Manage group"), "manage", mine.id))
 
 
 def away(call: Call[Session]) -> Iterable[Need]:
@@ -44,7 +45,7 @@ def away(call: Call[Session]) -> Iterable[Need]:
     for outage in outages.of_coordinator(call.tx, call.person.id):
         silent = Bold(Text("{platform} does not answer.", platform=outage.platform))
         text = Text("{problem} What I post there comes later.", problem=silent)
-        yield Need(text, trouble=True)
+        yield Need(text, trouble=True, page=None)
 
 
 def resend(call: Call[Session], command: Resend) -> Reply:

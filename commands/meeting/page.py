@@ -83,11 +83,15 @@ def form(call: Call[Session], known: Mapping[str, Any], window: Form) -> Form:
     """For a new one. On the web it names the clock, and how many are told."""
     if call.request.where.platform != MAILED:
         return window
-
-    def with_clock(field: Field) -> Field:
-        return (
-            replace(field, hint=on_the_clock(field.hint, call.reader.zone)) if field.name == "when" else field
-        )
-
     submit = Plural("Invite {n} person", "Invite {n} people", n=seats.count(call.tx, call.group.id))
-    return replace(window.map_fields(with_clock), submit=submit)
+    return replace(with_clock(call, window), submit=submit)
+
+
+def with_clock(call: Call[Session], window: Form) -> Form:
+    """On the web, the field for the time names its clock."""
+
+    def named(field: Field) -> Field:
+        is_asked = field.name == "when" and call.request.where.platform == MAILED
+        return replace(field, hint=on_the_clock(field.hint, call.reader.zone)) if is_asked else field
+
+    return window.map_fields(named)

@@ -125,4 +125,6 @@ def needs(call: Call[Session]) -> Iterable[Need]:
             name=Bold(request.name),
             group=group.name,
         )
-        yield Need(text, (accept, decline))
+        yield Need(
+            text, (accept, decline), page=button(Text("Details"), "member show", group.id, who=who_asks)
+        )

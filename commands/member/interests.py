@@ -159,4 +159,4 @@ def needs(call: Call[Session]) -> Iterable[Need]:
         )
         hand_over = button(Text("Hand over"), "poll handover", poll.group_id, poll=poll.key)
         elsewhere = poll.group if poll.group_id != here else ""
-        yield Need(of_group(elsewhere, text), (replace(hand_over, style=Style.PRIMARY),))
+        yield Need(of_group(elsewhere, text), (replace(hand_over, style=Style.PRIMARY),), page=poll.short)

@@ -133,7 +133,12 @@ def to_answer(text: WaitingText, first: Objection) -> Need:
     about = Text("{waits} {question}", waits=Bold(waits), question=text.question)
     read = blocks.button(Text("Read comments"), "objection list", text.group_id, poll=text.poll_key)
     return Need(
-        about, (_answer(first, Text("Answer")), read), due=text.closes_at, names=True, key=text.poll_key
+        about,
+        (_answer(first, Text("Answer")), read),
+        due=text.closes_at,
+        names=True,
+        key=text.poll_key,
+        page=f"P-{text.number}",
     )
 
 
@@ -153,7 +158,7 @@ def to_resolve(comment: Objection) -> Need:
     if comment.unconfirmed:
         text = lines(Text("This came by e-mail in your name. If it is not yours, withdraw it."), text)
     listed = Entry(comment.short, verbatim(comment.question), text, comment.closes_at)
-    return Need(text, says(comment), names=True, key=comment.key, push=push, entry=listed)
+    return Need(text, says(comment), names=True, key=comment.key, push=push, page=listed)
 
 
 # To the person who did it

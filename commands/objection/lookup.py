@@ -120,8 +120,11 @@ def _can_write(call: Call[Session], poll: Poll) -> bool:
 
 def show(call: Call[Session], command: Show) -> Reply:
     supporters = objections.supporters(call.tx, command.objection.poll_id)
-    title = (views.title(command.objection),) if call.is_page else ()
-    return Reply((*title, *_shown(call, command.objection, supporters, is_alone=True)))
+    shown = _shown(call, command.objection, supporters, is_alone=True)
+    if not call.is_page:
+        return Reply(tuple(shown))
+    entry = views.entry(command.objection)
+    return Reply((Heading(entry.title), *shown), entry=entry)
 
 
 def _shown(

@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 
 from bot import blocks
 from bot.addresses import MessageRef
-from bot.blocks import Block, Button, Buttons, Entry, Heading, Paragraph, Select, select
+from bot.blocks import Block, Button, Buttons, Entry, Paragraph, Select, select
 from bot.commands import Need
 from bot.offers import VOTE
 from bot.text import Bold, Code, Plural, Text, Usual, Words, listing, verbatim
@@ -55,12 +55,14 @@ def says(objection: Objection) -> tuple[Button, ...]:
 # In the details of the poll
 
 
-def title(objection: Objection) -> Heading:
-    """On a page of its own, where nothing else says what it is about."""
+def entry(objection: Objection) -> Entry:
+    """For a page of its own, where nothing else says what it is about."""
     poll, question = Code(objection.poll), objection.question
+    title, kind = Text("Objection to {poll}: {question}", poll=poll, question=question), Text("Objection")
     if objection.kind == Kind.COMMENT:
-        return Heading(Text("Comment on {poll}: {question}", poll=poll, question=question))
-    return Heading(Text("Objection to {poll}: {question}", poll=poll, question=question))
+        title = Text("Comment on {poll}: {question}", poll=poll, question=question)
+        kind = Text("Comment")
+    return Entry(objection.short, title, STATES[State(objection.state)], objection.raised_at, kind=kind)
 
 
 def shown(
@@ -192,7 +194,7 @@ def _vote(answers: tuple[Button, ...]) -> tuple[Block, ...]:
 
 def _need(objection: Objection, text: Words, *buttons: Button) -> Need:
     listed = Entry(objection.short, verbatim(objection.question), text, objection.closes_at)
-    return Need(text, buttons, due=objection.closes_at, names=True, key=objection.key, entry=listed)
+    return Need(text, buttons, due=objection.closes_at, names=True, key=objection.key, page=listed)
 
 
 def _details(objection: Objection) -> Button:

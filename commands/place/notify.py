@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
+from bot import offers
 from bot.blocks import button
 from bot.commands import Need
 from bot.feature import Call
@@ -23,7 +24,7 @@ def needs(call: Call[Session]) -> Iterable[Need]:
     led = {mine.id: mine.name for mine in groups.groups_of(call.tx, call.person.id) if mine.coordinates}
     for group_id, name in presence.stands_in(call.tx, call.person.id):
         manage = button(Text("Manage group"), "manage", group_id)
-        yield Need(Text("Nobody coordinates {group} now. You can.", group=name), (manage,))
+        yield Need(Text("Nobody coordinates {group} now. You can.", group=name), (manage,), page=manage)
         led[group_id] = name
     here = call.group_or_none
     for group_id, name in led.items():
@@ -53,7 +54,7 @@ def _gone(tx: Session, group_id: int, elsewhere: str) -> Iterator[Need]:
         show = button(Text("Show members"), "member list", group_id)
         remove = button(Text("Remove them"), "member remove", group_id, who=who)
         key = f"{'roleless' if lost_role else 'gone'} {group_id}"
-        yield Need(phrases.of_group(elsewhere, told), (show, remove), key=key)
+        yield Need(phrases.of_group(elsewhere, told), (show, remove), key=key, page=show)
 
 
 def _deleted(tx: Session, group_id: int, elsewhere: str) -> Iterator[Need]:
@@ -63,7 +64,12 @@ def _deleted(tx: Session, group_id: int, elsewhere: str) -> Iterator[Need]:
         members = Plural("Its {n} member can still vote.", "Its {n} members can still vote.", n=role.members)
         told: Words = Text("{gone} {members}", gone=Bold(gone), members=members) if role.members else gone
         choose = button(Text("Choose a role"), "place role", group_id, old=role.key)
-        yield Need(phrases.of_group(elsewhere, told), (choose,), key=f"role {role.key}")
+        yield Need(
+            phrases.of_group(elsewhere, told),
+            (choose,),
+            key=f"role {role.key}",
+            page=offers.members(group_id),
+        )
 
 
 def ended(context: ReportContext[Session]) -> Iterable[Item]:

@@ -7,6 +7,7 @@ from datetime import datetime
 from typing import Final
 
 from bot.calendar_entry import CalendarEntry
+from bot.news import linked
 from bot.parse.tokenizer import part_of
 from bot.reports import Item, MinutesLine, ReportContext, Result, Section
 from bot.text import Code, Day, Text, When
@@ -118,14 +119,15 @@ def minutes_of_opened(tx: Session, group_id: int, short: str, name: str) -> Minu
         return None
     closes = Day(poll.closes_at)
     if poll.agreed_in:
-        agreed = labelled(Text("Agreed:"), sentence(poll.question))
+        agreed = labelled(Text("Agreed:"), linked(sentence(poll.question), group_id, short))
         text = Text("{agreed} Objections until {day}.", agreed=agreed, day=closes)
         if poll.state != State.CLOSED or pending_outcomes.of(tx, poll.id):
             return MinutesLine(text, short, Result.PROPOSAL)
         outcome = _for_minutes(tx, poll)
         return MinutesLine(sentences(text, outcome.full), short, _counted_as(outcome))
+    question = linked(poll.question, group_id, short)
     text = Text(
-        "{name} asked the members until {day}: {question}", name=who(name), day=closes, question=poll.question
+        "{name} asked the members until {day}: {question}", name=who(name), day=closes, question=question
     )
     return MinutesLine(text, short)
 
@@ -141,7 +143,8 @@ def minutes_of_closed(tx: Session, group_id: int, short: str, name: str) -> Minu
 def minutes_line(tx: Session, poll: Poll) -> MinutesLine:
     """What became of it, for the minutes of a meeting."""
     outcome = _for_minutes(tx, poll)
-    text = Text("{result} {question}", result=outcome.full, question=poll.question)
+    question = linked(poll.question, poll.group_id, outcome.decision or poll.short)
+    text = Text("{result} {question}", result=outcome.full, question=question)
     return MinutesLine(text, poll.short, _counted_as(outcome))
 
 

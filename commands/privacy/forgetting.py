@@ -100,7 +100,12 @@ def warning(context: MessageContext[Session]) -> View | None:
         return None  # No e-mail would leave, and yet it would count as arrived.
     stays = Paragraph(Text("Votes, polls and actions stay, with a number in place of your name."))
     signed = Paragraph(Text("If you signed an open letter, your signature goes."))
-    blocks = Paragraph(_text(NOTICE)), stays, signed, Buttons((_KEEP,))
+    blocks = (
+        Paragraph(_text(NOTICE)),
+        stays,
+        signed,
+        Buttons((_KEEP,)),
+    )
     return View(blocks, box.reader, push=Text("Your data will be erased"), once_posted=Warned.path)
 
 
@@ -141,4 +146,4 @@ def needs(call: Call[Session]) -> Iterable[Need]:
         and after
         and forgetting.is_idle(call.tx, state.person_id, call.at - after)
     ):
-        yield Need(_text(max(NOTICE - state.days, 1)), (_KEEP,))
+        yield Need(_text(max(NOTICE - state.days, 1)), (_KEEP,), page=Button(Text("Details"), "privacy"))

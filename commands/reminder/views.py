@@ -73,7 +73,8 @@ def due_now(reminders: Sequence[Reminder], at: datetime) -> tuple[Block, ...]:
 
 def need(reminder: Reminder) -> Need:
     text = labelled(Text("Reminder:"), reminder.text)
-    return Need(text, _buttons(reminder).buttons, due=reminder.told_at or reminder.due_at)
+    listed = button(Text("Details"), "reminder list", reminder.group_id)
+    return Need(text, _buttons(reminder).buttons, due=reminder.told_at or reminder.due_at, page=listed)
 
 
 def listed(reminders: Sequence[Reminder], changes: Collection[int], more: bool) -> tuple[Block, ...]:

@@ -196,12 +196,14 @@ def needs(call: Call[Session]) -> Iterable[Need]:
         if receiver:
             text = labelled(Text("{receiver} waits for a report:", receiver=receiver), when)
         write = button(Text("Write report"), Write.path, group.id, period=str(period))
+        numbers = views.read(group, period, Text("See the numbers"))
         yield Need(
             of_group(groups.elsewhere(call.tx, call.group_or_none, group.id), text),
-            (write, views.read(group, period, Text("See the numbers"))),
+            (write, numbers),
             due=_running(settings.rule, settings.told_from, group.zone).ends(group.zone),
             names=True,
             key=settings.key,
+            page=numbers,
         )
 
 

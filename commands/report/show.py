@@ -7,7 +7,7 @@ from collections.abc import Iterable
 from datetime import datetime, timedelta
 from typing import Final
 
-from bot.blocks import Block, Button, Buttons, Heading, Paragraph, Quote, Small, button
+from bot.blocks import Block, Button, Buttons, Entry, Heading, Paragraph, Quote, Small, button
 from bot.boundary import Reply
 from bot.feature import Call
 from bot.parse.spec import spec_of
@@ -91,7 +91,12 @@ def show(call: Call[Session], command: Show) -> Reply:
     blocks.append(Buttons(tuple(_buttons(call, period))))
     if others := _others(call, period, every) if call.is_page or not command.period else ():
         blocks += Heading(Text("Other reports")), Buttons(others)
-    return Reply((*blocks, *((Small(lines(*notes)),) if notes else ())))
+    blocks += (Small(lines(*notes)),) if notes else ()
+    if not call.is_page or ".." in str(period):  # Other days have no address.
+        return Reply(tuple(blocks))
+    day = min(period.ends(group.zone) - timedelta(seconds=1), call.at)
+    entry = Entry(str(period), views.title(group, period), numbers.text, day, kind=Text("Report"))
+    return Reply(tuple(blocks), entry=entry)
 
 
 def _notes(call: Call[Session], period: Period, own: Written | None) -> Iterable[Words]:

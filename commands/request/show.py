@@ -145,8 +145,8 @@ def _need(call: Call[Session], request: OwnRequest) -> Need | None:
     names = owes and not request.is_unknown
     # On a page its title stands above. Who has to answer reads the whole text all the same.
     below = text if owes or is_offered else lines(views.step_line(seen, last), views.status(seen))
-    listed = replace(views.entry(seen), text=of_group(elsewhere, below)) if request.is_theirs else None
-    return Need(of_group(elsewhere, text), shown, due=due, names=names, key=key, entry=listed)
+    listed = replace(views.entry(seen), text=of_group(elsewhere, below))
+    return Need(of_group(elsewhere, text), shown, due=due, names=names, key=key, page=listed)
 
 
 def answers(context: ReportContext[Session]) -> Iterable[News]:

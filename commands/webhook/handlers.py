@@ -180,7 +180,8 @@ def failing(call: Call[Session]) -> Iterable[Need]:
                 problem = Text("The webhook to {host} keeps failing.", host=webhook.host)
                 elsewhere = groups.elsewhere(call.tx, call.group_or_none, mine.id)
                 text = of_group(elsewhere, labelled(problem, _state(backlog)))
-                yield Need(text, _buttons(webhook, Resend, Remove), trouble=True)
+                listed = button(Text("Details"), "webhook", mine.id)
+                yield Need(text, _buttons(webhook, Resend, Remove), trouble=True, page=listed)
 
 
 def find(call: Call[Session], typed: str, is_key: bool) -> Webhook:

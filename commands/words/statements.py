@@ -69,9 +69,12 @@ def needs(call: Call[Session]) -> Iterable[Need]:
     for asked in own_texts.of_person(call.tx, call.person.id or 0):
         statement = interests.last(call.tx, asked.group_id, asked.participant, None)
         elsewhere = groups.elsewhere(call.tx, call.group_or_none, asked.group_id)
+        own = button(Text("Details"), "member show", asked.group_id)
         if not statement and asked.question:
             answer = button(Text("Answer"), "member declare", asked.group_id)
-            yield Need(of_group(elsewhere, labelled(Text("The group asks:"), asked.question)), (answer,))
+            yield Need(
+                of_group(elsewhere, labelled(Text("The group asks:"), asked.question)), (answer,), page=own
+            )
         elif statement and call.at < asked.since + ASKED_FOR:
             about: Words = verbatim(asked.question) if asked.question else Text("Your statement of interest:")
             text = Text(
@@ -82,7 +85,7 @@ def needs(call: Call[Session]) -> Iterable[Need]:
             )
             still = button(Text("Still right"), Confirm.path, asked.group_id)
             change = button(Text("Change"), "member declare", asked.group_id)
-            yield Need(of_group(elsewhere, text), (still, change))
+            yield Need(of_group(elsewhere, text), (still, change), page=own)
 
 
 def confirm(call: Call[Session], command: Confirm) -> Reply:

@@ -36,16 +36,19 @@ POLL = Need(
     Text("{question} Closes {soon}.", question=Bold(VALUES["question"]), soon=When(SOON)),
     buttons("poll vote", "p", "Yes", "No", "Abstain"),
     due=SOON,
+    page="P-1",
 )
 ACTION = Need(
     Text("{action} was due {late}.", action=Bold(VALUES["text2"]), late=Due(LATE)),
     buttons("action done", "a", "Mark as done", "More time"),
     due=LATE,
+    page="A-1",
 )
 TURN = Need(
     Text("{text}", text=Bold(Text("Can you facilitate from {day}?", day=Day(MONDAY)))),
     buttons("rota confirm", "t", "Yes, I can", "No, ask the next"),
     due=MONDAY,
+    page="T-1",
 )
 
 

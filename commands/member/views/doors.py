@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from bot import offers
 from bot.blocks import Block, Button, Buttons, Heading, Paragraph, button
 from bot.boundary import Reply
 from bot.commands import Need
@@ -43,14 +44,14 @@ def waits(group: str, seat: MemberSeat, address: str, listed: MemberSeat | None,
     who = _who(group, seat, address)
     if together > 1:
         who = lines(who, Text("{n} people asked from one connection today.", n=together))
+    keep_out, page = Button(Text("Do not let in"), "member confirm", decline), offers.members(seat.group_id)
     if listed is None:
-        let_in = Button(Text("Let in"), "member confirm", seat.mark)
-        return Need(who, (let_in, Button(Text("Do not let in"), "member confirm", decline)))
+        return Need(who, (Button(Text("Let in"), "member confirm", seat.mark), keep_out), page=page)
     text = lines(who, _on_list(listed, elsewhere=bool(address and listed.invitation)))
     if not seat.pending:
-        return Need(text, (give, Button(Text("Somebody else"), "member confirm", decline)))
+        return Need(text, (give, Button(Text("Somebody else"), "member confirm", decline)), page=page)
     let_in = Button(Text("Let in as member"), "member confirm", seat.mark)
-    return Need(text, (let_in, give, Button(Text("Do not let in"), "member confirm", decline)))
+    return Need(text, (let_in, give, keep_out), page=page)
 
 
 def _who(group: str, seat: MemberSeat, address: str) -> Words:
@@ -96,13 +97,17 @@ def crowd(mine: Membership, joined: int) -> Need:
     )
     see = button(Text("See them"), "member confirm", mine.id)
     everybody = button(Text("Let everybody in"), "member admit", mine.id)
-    return Need(Text("{joined} Who comes now waits for you.", joined=label), (see, everybody))
+    return Need(
+        Text("{joined} Who comes now waits for you.", joined=label),
+        (see, everybody),
+        page=offers.members(mine.id),
+    )
 
 
 def many(mine: Membership, waiting: int) -> Need:
     label = Bold(Plural("{n} person wants to join.", "{n} people want to join.", n=waiting))
     see = button(Text("See them"), "member confirm", mine.id)
-    return Need(of_group(mine.name, Text("{who}", who=label)), (see,))
+    return Need(of_group(mine.name, Text("{who}", who=label)), (see,), page=offers.members(mine.id))
 
 
 def listed(waiting: Sequence[Need]) -> Reply:

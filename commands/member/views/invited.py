@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from bot import offers
 from bot.blocks import Block, Buttons, Paragraph, button, select
 from bot.boundary import Reply
 from bot.commands import Need
@@ -68,7 +69,7 @@ def one_unreached(group_id: int, number: int, name: str, *, is_invited: bool) ->
     if is_invited:
         again = button(Text("Change address"), "member invite", group_id, who=who, window="yes")
     text = Text("E-mail to {name} does not arrive. Ask for another address.", name=Bold(name))
-    return Need(text, (again,), trouble=True)
+    return Need(text, (again,), trouble=True, page=offers.members(group_id))
 
 
 def unreached(group_id: int, number: int, *, stopped: bool) -> Need:
@@ -79,4 +80,9 @@ def unreached(group_id: int, number: int, *, stopped: bool) -> Need:
     )
     if stopped:
         text = Text("{who} Many addresses are refused. Please check the list.", who=text)
-    return Need(text, (button(Text("Show them"), "member invite", group_id),), trouble=True)
+    return Need(
+        text,
+        (button(Text("Show them"), "member invite", group_id),),
+        trouble=True,
+        page=offers.members(group_id),
+    )

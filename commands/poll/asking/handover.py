@@ -68,4 +68,5 @@ def needs(call: Call[Session]) -> Iterable[Need]:
             (button(poll, Text("Details"), "poll show"),),
             due=poll.closes_at,
             names=True,
+            page=poll.short,
         )

@@ -89,4 +89,5 @@ def needs(call: Call[Session]) -> Iterable[Need]:
                 trouble=True,
                 names=True,
                 key=f"{poll.key} failed",
+                page=poll.short,
             )

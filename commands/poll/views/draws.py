@@ -19,7 +19,7 @@ def to_break(tie: OpenTie, elsewhere: str) -> Need:
         text = Text("This ended in a tie: {question}", question=Bold(tie.question))
         label = Text("Break the tie")
     draw = button(label, "poll draw", tie.group_id, poll=tie.poll_key)
-    return Need(phrases.of_group(elsewhere, text), (draw,))
+    return Need(phrases.of_group(elsewhere, text), (draw,), page=tie.poll)
 
 
 def notes(details: Details) -> tuple[Block, ...]:

@@ -124,4 +124,6 @@ def to_sign_again(poll: Poll, organisation: str, changed: Sequence[Words], *, co
     yes = button(poll, Text("Sign again"), "poll sign", whom=whom, read=poll.digest)
     read = button(poll, Text("Read letter"), "poll show")
     no = button(poll, Text("Do not sign"), "poll sign", whom="nobody")
-    return Need(lines(text, *changed, ask), (yes, read, no), names=not counts, key=f"sign {poll.key}")
+    return Need(
+        lines(text, *changed, ask), (yes, read, no), names=not counts, key=f"sign {poll.key}", page=poll.short
+    )

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from tests.adapters.web.site import Page, Site, link_in, text_of
+from tests.adapters.web.site import Page, Site, link_in, opened, text_of
 from tests.adapters.web.test_door import founded
 
 HOSTILE = "<script>alert(1)</script> Clocks drift & stop."
@@ -22,6 +22,7 @@ async def writes(site: Site, text: str, mail: str = "zoe@example.org", poll: str
     assert "<form" not in sent.text, "nothing asks for an address or a code"
     (letter,) = site.letters.take()
     assert "With this link you post what you wrote." in text_of(letter)
+    assert "It is about the group “Harmattan" in " ".join(text_of(letter).split())
     posts = await phone.reads(link_in(letter))
     assert text in posts.said, "they read once more what they post"
     assert "Comment posted" not in posts.said, "scanners open links, too"
@@ -38,6 +39,31 @@ async def test_a_comment_from_outside_is_posted_by_a_link(site: Site) -> None:
     assert HOSTILE in page.said
     assert "<script>" not in page.text
     assert "Zoe" not in (await ana.says("/member list")).text
+
+
+async def test_another_browser_of_the_author_needs_no_more_press(story_url: str) -> None:
+    """Scanners open links, too. Some use a browser, but none sits where the author does."""
+    async with opened(story_url, CONVENOR_TRUSTED_PROXY="127.0.0.1") as site:
+        await founded(site)
+        assert (await site.world.person("ana").says('/call "The draft" asks:comments')).ok
+        at_home, as_browser = {"X-Forwarded-For": "2001:db8:0:1::1"}, {"Sec-Fetch-Dest": "document"}
+
+        async def link_of(name: str) -> str:
+            typed = {"f-text": "Too long", "f-own_name": name, "f-own_mail": f"{name}@example.org"}
+            form = await site.visitor().reads("/harmattan/P-1")
+            await site.visitor().sends(*form.sends("Send comment", **typed), **at_home)
+            return link_in(next(each for each in site.letters.take() if name in each["To"]))
+
+        async def posts(link: str, headers: dict[str, str]) -> bool:
+            return "Comment posted" in (await site.visitor().reads(link, "GET", **headers)).said
+
+        zoe, late = await link_of("zoe"), await link_of("late")
+        assert not await posts(zoe, at_home)
+        assert not await posts(zoe, {**at_home, **as_browser, "Sec-Purpose": "prefetch"})
+        assert not await posts(zoe, {"X-Forwarded-For": "2001:db8:0:2::1", **as_browser})
+        assert await posts(zoe, {"X-Forwarded-For": "2001:db8:0:1::2", **as_browser})
+        await site.world.passes(minutes=61)
+        assert not await posts(late, {**at_home, **as_browser})
 
 
 async def test_who_comments_from_outside_reads_the_answer_and_says_if_it_helps(site: Site) -> None:

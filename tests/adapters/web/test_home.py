@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import re
+from html import unescape
 
+from adapters.web.forms import IN_SIGHT
 from adapters.web.mail_links import as_text
 from bot.blocks import Paragraph
 from bot.boundary import Reader
@@ -90,11 +92,57 @@ async def test_what_comes_first_on_each_page(site: Site) -> None:
     assert "A slip?" not in decisions
 
 
-async def test_an_answer_and_a_decision_that_wait_lead_to_their_pages(site: Site) -> None:
+def titles(page: Page) -> dict[str, str]:
+    """Where each title in its lists leads. One that is no link leads nowhere."""
+    found = re.findall(r'<p class="title">(?:<a href="([^"]+)">)?(.*?)</p>', page.text)
+    return {re.sub("<[^>]+>", "", title): unescape(to) for to, title in found}
+
+
+def in_sight(form: Page) -> list[str]:
+    """The labels of the fields that do not fold, without those that ask who somebody is."""
+    unfolded = form.text.partition("<summary>More choices")[0]
+    return re.findall(r'(?:<legend|<label class="q" for="f-(?!own_)[^"]*")>([^<]*)', unfolded)
+
+
+async def test_all_that_waits_leads_to_its_page_and_no_form_is_long(site: Site) -> None:
     coastal = await started(site)
     await at_work(coastal)
     hana, luz = coastal.hana, coastal.members["luz"]
     assert f'<p class="title"><a href="{AT}/O-1">' in (await luz.reads(AT)).text
+
+    assert len(in_sight(await hana.reads("/start"))) == IN_SIGHT
+    about = {"poll": "P-5", "meeting": "M-2", "action": "A-1", "decision": "D-2"}
+    for path, spec in site.world.app.engine.specs.items():
+        if spec.command.form or any(param.required for param in spec.params):
+            query = "&".join(f"{name}={short}" for name, short in about.items() if name in spec.by_name)
+            form = await hana.reads(f"{AT}/ask/{path.replace(' ', '.')}?{query}")
+            assert len(in_sight(form)) <= IN_SIGHT, path
+    assert "channel" not in (await hana.reads(f"{AT}/ask/reminder.add")).said
+
+    form = await hana.reads(f"{AT}/ask/rota.create")
+    shown = await sends(
+        hana,
+        "Show turns",
+        form,
+        role="scribe",
+        every="every monday",
+        pool="Luz Vega, Ivo Maric, Femi Ade, Kofi Mensah",
+    )
+    order = re.findall("Luz|Ivo|Femi|Kofi", shown.said)
+    assert re.findall("Luz|Ivo|Femi|Kofi", (await hana.presses("Start rotation", shown)).said) == order
+    first = coastal.members[order[0].lower()]
+    await sends(hana, "Save", await hana.reads(f"{AT}/ask/words.set"), member="Who pays you?")
+    waits = titles(await first.reads(AT))
+    assert waits["Can you take this role from Mon 21 Dec: scribe?"] == f"{AT}/T-1"
+    assert "My membership" in (await first.reads(waits["The group asks: Who pays you?"])).said
+    assert all(waits.values())
+    for page, cited in (
+        ("T-1", "Turn T-1"),
+        ("R-1", "Rotation R-1"),
+        ("O-1", "Comment O-1"),
+        ("2026", "Report 2026"),
+    ):
+        assert f"{cited} of " in (await site.visitor().reads(f"{AT}/{page}")).said
 
     review = await hana.reads(f"{AT}/ask/decision.review")
     await sends(hana, "Save", review, decision="D-2", when="in 2 days")
@@ -232,7 +280,20 @@ async def test_a_group_in_a_chat_has_a_head_without_an_address(site: Site) -> No
     assert "Oat?" in (await ana.says("/poll list", "#Milk")).text
     call = await kaja.presses("Call for consensus", new)
     assert "Posted: Soy" in (await sends(kaja, "Ask 2 people", call, question="Soy")).said
-    assert "It is cheap." in (await kaja.presses("Read and vote", await kaja.reads("/inbox"))).said
+    inbox = await kaja.reads("/inbox")
+    assert "It is cheap." in (await kaja.presses("Read and vote", inbox)).said
+    soy = titles(inbox)["Soy"]
+    assert "No reply" in (await kaja.reads(soy)).said
+    assert (await site.visitor().reads(soy)).status == 403
+    for missing in (
+        soy.replace("P-2", "P-9"),
+        soy.replace("P-2", "N-1"),
+        "/~9/P-1",
+        "/~x/P-1",
+        "/~/",
+        "/~2/polls",
+    ):
+        assert (await kaja.reads(missing)).status == 404, missing
 
 
 async def test_each_member_of_a_large_group_is_one_press_away(site: Site) -> None:

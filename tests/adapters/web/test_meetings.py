@@ -36,4 +36,6 @@ async def test_an_hour_takes_eight_presses_in_a_browser(site: Site) -> None:
     await press("3. Anything else")
     assert "The meeting is over." in (await press("End meeting")).said
     assert pressed == 8
-    assert "Agreed: We plant trees." in (await site.visitor().reads("/harmattan/M-1")).said
+    minutes = await site.visitor().reads("/harmattan/M-1")
+    assert "Agreed: We plant trees." in minutes.said
+    assert "P-1 Open: We plant trees" in (await amina.presses("We plant trees.", minutes)).text
