@@ -214,7 +214,7 @@ def needs(call: Call[Session], mine: Membership) -> Iterator[Need]:
     if joined or strangers > SHOWN:
         yield views.crowd(mine, joined) if joined else views.many(mine, strangers)
         here = [seat for seat in here if not seat.pending]
-    yield from _needs(call, here, groups.elsewhere(call.tx, call.group_or_none, mine.id))
+    yield from _needs(call, here, mine.name)
 
 
 def same_names(call: Call[Session], numbers: Iterable[int]) -> tuple[Block, ...]:
