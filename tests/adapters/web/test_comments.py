@@ -51,7 +51,8 @@ async def test_another_browser_of_the_author_needs_no_more_press(story_url: str)
         async def link_of(name: str) -> str:
             typed = {"f-text": "Too long", "f-own_name": name, "f-own_mail": f"{name}@example.org"}
             form = await site.visitor().reads("/harmattan/P-1")
-            await site.visitor().sends(*form.sends("Send comment", **typed), **at_home)
+            action, sent = form.sends("Send comment", **typed)
+            await site.visitor().sends(action, sent, **at_home)
             return link_in(next(each for each in site.letters.take() if name in each["To"]))
 
         async def posts(link: str, headers: dict[str, str]) -> bool:
