@@ -10,6 +10,7 @@ import argparse
 import asyncio
 import json
 import re
+import shutil
 import sqlite3
 import sys
 from collections import Counter, defaultdict
@@ -111,11 +112,16 @@ def read(path: Path = TABLE) -> Table:
     return Table(tuple(lines), steps)
 
 
-async def play(table: Table, state: str, lines: Sequence[Line], folder: Path) -> list[Played]:
-    """Plays lines that begin in this state. `group@23:30` is the state `group` at that time of day."""
+async def play(
+    table: Table, state: str, lines: Sequence[Line], folder: Path, empty: Path | None = None
+) -> list[Played]:
+    """Plays lines that begin in this state. `group@23:30` is the state `group` at that time of day. `empty`: a
+    database with our tables, which saves making them."""
     name, _, hour = state.partition("@")
     start = datetime.combine(START, time.fromisoformat(hour or "09:00"), START.tzinfo)
     before = folder / "state.db"
+    if empty is not None:
+        shutil.copyfile(empty, before)
     async with _opened(f"sqlite:///{before}", start) as world:
         for who, text in table.steps_to(name):
             if who.startswith("+"):

@@ -1,7 +1,7 @@
 """A store without threads, for stories in which one thing happens after the other.
 
 Waking another thread for each transaction was two fifths of a story's work. Batches, commits and rollbacks are those of
-the real store. Its threads work in tests/storage, tests/engine, the benches, and in each story that takes `tmp_path`.
+the real store. Its threads work in the tests that tests/conftest.py names, and in each program that a test starts.
 """
 
 from __future__ import annotations
@@ -28,7 +28,11 @@ class SameThreadStore(Store):
         self, queue: _Queue, work: Callable[[Session], R], lane: str = "", long: bool = False
     ) -> asyncio.Future[R]:
         answer = super()._ask(queue, work, lane, long)
-        answer.get_loop().call_soon(self._drain, queue)
+        loop = answer.get_loop()
+        if getattr(loop, "_ready", True):
+            loop.call_soon(self._drain, queue)
+        else:  # Nobody else is ready, and a turn of the loop costs as much as a short transaction.
+            self._drain(queue)
         return answer
 
     def _drain(self, queue: _Queue) -> None:

@@ -12,10 +12,9 @@ TABLE = read()
 
 
 @pytest.mark.parametrize("state", TABLE.by_state())
-async def test_typed_lines_do_what_was_meant(state: str, tmp_path: Path) -> None:
+async def test_typed_lines_do_what_was_meant(state: str, tmp_path: Path, sqlite_template: Path) -> None:
     """`python -m tests.lines` shows what became of each."""
     lines = TABLE.by_state()[state]
-    wrong = [
-        played for played in await play(TABLE, state, lines, tmp_path) if played.verdict is not Verdict.RIGHT
-    ]
+    played = await play(TABLE, state, lines, tmp_path, sqlite_template)
+    wrong = [each for each in played if each.verdict is not Verdict.RIGHT]
     assert not wrong, "\n".join(map(str, wrong))

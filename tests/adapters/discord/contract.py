@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from jsonschema import Draft7Validator, Draft202012Validator
+from jsonschema_rs import Draft7Validator, Draft202012Validator
 
 ROOT = Path(__file__).parents[3]
 FOLDER = Path(os.environ.get("CONVENOR_CONTRACTS") or ROOT.parent / "shared" / "contracts") / "discord"
@@ -67,7 +67,7 @@ def _faults(method: str, path: str, body: str) -> tuple[str, ...]:
     if validator is None:
         return () if body in ("null", "{}") else (f"{method} {path} takes no body",)
     errors = validator.iter_errors(json.loads(body))
-    return tuple(f"{list(error.absolute_path)}: {error.message[:300]}" for error in errors)
+    return tuple(f"{error.instance_path}: {error.message[:300]}" for error in errors)
 
 
 @cache
@@ -75,4 +75,5 @@ def inbound(name: str) -> Draft7Validator:
     """The published schema of something that Discord sends; without the files anything fits."""
     if not FOLDER.exists():
         return Draft7Validator({})
-    return Draft7Validator(json.loads((FOLDER / "inbound-schemas" / f"{name}.json").read_text("utf-8")))
+    schema = json.loads((FOLDER / "inbound-schemas" / f"{name}.json").read_text("utf-8"))
+    return Draft7Validator(schema, validate_formats=False)

@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from jsonschema import Draft7Validator
+from jsonschema_rs import Draft7Validator
 from slack_sdk.models.blocks import DataVisualizationBlock
 
 ROOT = Path(__file__).parent.parent.parent.parent
@@ -28,13 +28,13 @@ def _read(name: str) -> Any:
 
 @cache
 def _validator(name: str) -> Draft7Validator:
-    return Draft7Validator(_read(name))
+    return Draft7Validator(_read(name), validate_formats=False)
 
 
 def faults(schema: str, given: Any) -> list[str]:
     """What is wrong by a schema, each with its place."""
     return [
-        f"{'/'.join(map(str, fault.absolute_path))}: {fault.message[:300]}"
+        f"{'/'.join(map(str, fault.instance_path))}: {fault.message[:300]}"
         for fault in _validator(schema).iter_errors(given)
     ]
 
