@@ -15,7 +15,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.adapters.program import ROOT, WORDS, environment, free_port, piped
+from tests.adapters.program import ROOT, environment, free_port, piped
 
 DEPLOY = ROOT / "docs" / "deploy"
 CONTAINER, UNIT = DEPLOY / "Containerfile", DEPLOY / "convenor.service"
@@ -109,13 +109,11 @@ def test_it_writes_only_into_its_data_folder(tmp_path: Path) -> None:
         folder.mkdir()
     port = str(free_port())
     given = {name: str(folder) for name, folder in folders.items() if name != "data"}
-    env = environment(tmp_path, **MAIL, **{**given, "CONVENOR_WEB_PORT": port})
-    looks = [word.replace("8321", port) for word in listed("HEALTHCHECK")]
-    with subprocess.Popen([*WORDS, "run"], cwd=folders["data"], env=env) as process:
-        try:
-            answers(lambda words: subprocess.run(looks, check=False).returncode)
-        finally:
-            process.terminate()
+    with piped("run", folder=folders["data"], **MAIL, **given, CONVENOR_WEB_PORT=port) as running:
+        assert any("http://" in line for line in running.stdout)  # It answers from then on.
+        assert code(*(word.replace("8321", port) for word in listed("HEALTHCHECK"))) == 0
+        running.process.terminate()
+        running.process.finish(PATIENCE)
     written = {path.relative_to(tmp_path).parts[0] for path in tmp_path.rglob("*") if path.is_file()}
     assert written == {"data"}
 

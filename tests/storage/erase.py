@@ -1,6 +1,6 @@
 """A bot that is killed again and again while it erases somebody: the program behind tests/storage/test_erase_crash.py.
 
-    python -m tests.storage.erase URL
+    python -m tests.storage.erase SQLITE_URL
 
 Each life begins to erase Zoe and dies just before one of its writes, a later one each time; the last one dies when
 it has answered, before anything was posted. Says on standard output, a line for each life, before which write it
@@ -10,15 +10,15 @@ died and what then stood in the database, as a digest.
 from __future__ import annotations
 
 import asyncio
+import gc
 import os
+import shutil
 import sys
 from collections.abc import Callable
 from hashlib import sha256
 from pathlib import Path
-from tempfile import gettempdir
+from tempfile import TemporaryDirectory, gettempdir
 from typing import Any
-
-import sqlalchemy as sa
 
 from adapters.console.stage import MAIN, account, where
 from bot.app.wiring import build
@@ -40,8 +40,8 @@ def contents(url: str) -> str:
     database = Database(url)
     with database.engine.connect() as connection:
         for table in metadata.sorted_tables:
-            rows = connection.execute(sa.select(table).order_by(*table.primary_key.columns)).all()
-            found.update(f"{table.name} {[tuple(row) for row in rows]}\n".encode())
+            rows = connection.exec_driver_sql(f'SELECT * FROM "{table.name}"')
+            found.update(f"{table.name} {sorted(map(repr, rows))}\n".encode())
     database.engine.dispose()
     return found.hexdigest()
 
@@ -58,11 +58,13 @@ def deadly(write: Callable[..., Any], left: list[int]) -> Callable[..., Any]:
     return writes
 
 
-async def erase(url: str, writes: int) -> None:
+async def erase(url: str, writes: int | None) -> None:
+    """With None it lives to the end."""
     app = build(url, {}, clock=VirtualClock(START))
-    left = [writes]
-    for name in ("write", "write_new", "write_many"):
-        setattr(Session, name, deadly(getattr(Session, name), left))
+    if writes is not None:
+        left = [writes]
+        for name in ("write", "write_new", "write_many"):
+            setattr(Session, name, deadly(getattr(Session, name), left))
     asked = Request(
         "one",
         account("zoe"),
@@ -74,12 +76,18 @@ async def erase(url: str, writes: int) -> None:
     answer = await app.engine.handle(asked)
     assert isinstance(answer, Reply)
     assert answer.accepted
-    os._exit(ANSWERED)
+    if writes is not None:
+        os._exit(ANSWERED)
+    await app.close()
 
 
 def main(url: str) -> None:
     Database.folder = Path(gettempdir())
     print(0, contents(url), flush=True)
+    with TemporaryDirectory() as folder:  # In a copy first: then no life has to compile the statements.
+        copy = shutil.copy(url.removeprefix("sqlite:///"), folder)
+        asyncio.run(erase(f"sqlite:///{copy}", None))
+    gc.freeze()
     writes = 0
     while True:
         child = os.fork()

@@ -10,10 +10,12 @@ from dataclasses import dataclass
 from email.message import EmailMessage
 from email.utils import make_msgid
 
+import pytest
 from aiosmtplib import send
 from imap_tools import MailMessageFlags
 from pymap.backend.dict import DictBackend
 from pymap.imap import IMAPService
+from pysasl import SASLAuth
 from pysasl.hashing import Cleartext
 
 from adapters.web import mailbox
@@ -22,6 +24,7 @@ from tests.adapters.web.site import Site, opened
 from tests.world import PATIENCE
 
 US = "bot@example.org"
+_WAYS_TO_SIGN_IN = SASLAuth.defaults()
 
 
 @dataclass(slots=True)
@@ -101,6 +104,8 @@ async def opened_office(database: str) -> AsyncIterator[PostOffice]:
     url = f"imap://bot:secret@127.0.0.1:{port}"
     backend, config = await DictBackend.init(given, hash_context=Cleartext())
     async with AsyncExitStack() as stack:
+        # For each connection pymap would look through all installed packages.
+        stack.enter_context(pytest.MonkeyPatch.context()).setattr(type(config), "tls_auth", _WAYS_TO_SIGN_IN)
         await backend.start(stack)
         await IMAPService(backend, config).start(stack)
         site = await stack.enter_async_context(opened(database, CONVENOR_IMAP_URL=url))
