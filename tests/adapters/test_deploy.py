@@ -108,8 +108,8 @@ def test_it_writes_only_into_its_data_folder(tmp_path: Path) -> None:
     for folder in folders.values():
         folder.mkdir()
     port = str(free_port())
-    given = {name: str(folder) for name, folder in folders.items() if name != "data"}
-    with piped("run", folder=folders["data"], **MAIL, **given, CONVENOR_WEB_PORT=port) as running:
+    env = MAIL | {name: str(folders[name]) for name in ("HOME", "TMPDIR")} | {"CONVENOR_WEB_PORT": port}
+    with piped("run", folder=folders["data"], terminal=None, **env) as running:
         assert any("http://" in line for line in running.stdout)  # It answers from then on.
         assert code(*(word.replace("8321", port) for word in listed("HEALTHCHECK"))) == 0
         running.process.terminate()
