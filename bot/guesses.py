@@ -13,6 +13,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
+from dataclasses import replace
 from typing import Final
 
 from bot.blocks import Block, Button, Buttons, Paragraph, Style
@@ -23,16 +24,16 @@ from bot.moments import Purpose
 from bot.moments.checks import is_rhythm
 from bot.moments.lengths import is_duration
 from bot.moments.moves import Move
-from bot.offers import EDIT, YES
+from bot.offers import EDIT, YES, ask_about_all, confirmation
 from bot.parse import drafts
 from bot.parse.resolver import check_typed, date_in
 from bot.parse.schedule import moment_in
-from bot.parse.spec import WINDOW, Param, Spec, spec_of
+from bot.parse.spec import SURE, WINDOW, Param, Spec, spec_of
 from bot.parse.synonyms import VERBS, first_words_meant, verbs_meant
-from bot.parse.values import BadValue
+from bot.parse.values import KEY_MARK, BadValue
 from bot.parse.word_kinds import MARKS, moves, takes_date, takes_time
 from bot.ports import T
-from bot.ready import PreparedCommand, press_button
+from bot.ready import PreparedCommand, command_of, press_button
 from bot.refusals import Refusal, Why, WindowNeeded
 from bot.rights import check_rights
 from bot.text import At, Bold, Text, Words, verbatim
@@ -79,17 +80,18 @@ Reading = tuple[Words, Spec, Mapping[str, str]]
 def is_talk(text: str) -> bool:
     """Whether words are said to somebody, and so are no name and no title."""
     signs = (_CORRECTS, _POLITE, _PERSON, ASKS, _TORN, _POINTS)
-    return denies(text) or any(pattern(sign).search(text) for sign in signs)
+    return _denies(text) or any(pattern(sign).search(text) for sign in signs)
 
 
-def denies(text: str) -> bool:
+def _denies(text: str) -> bool:
     """Whether it has a negation or a condition."""
     return pattern(_DENIES).search(spelt_out(text)) is not None
 
 
 def begins_with_change(text: str) -> bool:
     """`remove the logo`, `move it`"""
-    return bool(verbs_meant("thing", text.partition(" ")[0].strip(MARKS), _CHANGES))
+    first = text.partition(" ")[0].strip(MARKS)
+    return bool(verbs_meant("thing", first, _CHANGES)) and not _denies(first)
 
 
 def is_plain(text: str, wording: Wording, *, is_first: bool) -> bool:
@@ -152,6 +154,21 @@ def ask_first(call: Call[T], ready: PreparedCommand[T]) -> Reply | None:
         Buttons(tuple(buttons)),
     )
     return Reply((*blocks, *with_buttons(call, command.makes, things)), Why.INCOMPLETE, reader=call.reader)
+
+
+def confirm(call: Call[T], ready: PreparedCommand[T]) -> Reply | None:
+    """The question before something ends. None: its command has understood all words."""
+    question = None
+    if ready.is_doubtful and ready.handler.question is not None:
+        question = ready.handler.question(call, command_of(call, ready))
+        if question is None and not ready.others:
+            return None
+    given = {**ready.given, SURE: f"{KEY_MARK}yes"}
+    if ready.others:
+        question = ask_about_all(ready.spec.command, ready.things)
+        given[ready.spec.positional[0].name] = ", ".join(ready.things)
+    key = drafts.keep(call, ready.spec, given)
+    return replace(confirmation(ready.spec.command, key, question), reader=call.reader)
 
 
 def _is_first(ready: PreparedCommand[T], text: str) -> bool:

@@ -69,3 +69,26 @@ async def test_a_question_becomes_a_comment_by_one_press(world: World) -> None:
     await ben.says("/object P-1 only a question: who pays?")
     heard = await ben.presses("Post as comment")
     assert heard.text.startswith("Comment posted")
+
+
+async def test_each_reading_of_a_guessed_line_takes_one_press(world: World) -> None:
+    ana, ben, *_ = await four(world)
+    await ana.says("/meet 2pm friday no wait monday")
+    assert "meets Mon 7 Dec, 14:00" in (await ana.presses("Mon 7 Dec, 14:00")).text
+    await ben.says("/meeting topic Fees, sorry I mean Dues")
+    assert (await ben.presses("Dues")).text == "On the agenda: Dues"
+    await ben.says("/meeting topic Do we need dues?")
+    assert (await ben.presses("Add topic")).text == "On the agenda: Do we need dues?"
+
+    await ana.says('/remind "friday 10:00" "Call the printer"')
+    await ana.says("/remind move printer to thursday 3pm")
+    moved = await ana.presses("Move N-1 to thursday 3pm")
+    assert "Thu 3 Dec, 15:00" in moved.text
+    assert "“Call the printer”" in moved.text
+
+
+async def test_words_that_we_do_not_understand_wait_in_the_window_of_a_button(world: World) -> None:
+    ana, ben, *_ = await four(world)
+    await ana.says("/meet friday 14:00")
+    await ben.says("/meeting Could we talk about the website")
+    assert "Could we talk about the website" in (await ben.presses("Add topic")).text
