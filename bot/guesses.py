@@ -108,8 +108,13 @@ def is_plain(text: str, wording: Wording, *, is_first: bool) -> bool:
         return False
     if wording is Wording.PROPOSAL:
         is_word = text.isascii() and text.isalnum()
-        return not (is_small or is_word or pattern(f"{_POLITE}|{_ME}|{_POINTS}").search(text))
-    return not (is_first and is_small and (pattern(ASKS).search(text) or pattern(_PERSON).search(text)))
+        return not (
+            is_small
+            or is_word
+            or _denies(text.split(maxsplit=1)[0])
+            or pattern(f"{_POLITE}|{_ME}|{_POINTS}").search(text)
+        )
+    return not (is_first and is_small and pattern(f"{ASKS}|{_PERSON}|{_POLITE}").search(text))
 
 
 def ask_first(call: Call[T], ready: PreparedCommand[T]) -> Reply | None:
@@ -185,6 +190,8 @@ def _is_plain(ready: PreparedCommand[T], param: Param) -> bool:
         is_length = date[0].isdecimal() and is_duration(date)
         if f"{date} {first}" in line and (is_length or first[0].isdecimal()):
             return False  # The date may go on: `15 min ahead of the call`, `thursday 1700Z`.
+    if "to" in ready.spec.by_name and _is_first(ready, text) and "to" in text.split()[1:_FEW]:
+        return False  # `remind Cleo to vote`
     if first in ready.spec.path.split()[1:] or _choice_before(ready, text):
         return False
     if wording is Wording.PROPOSAL and ready.spec.command.makes and _names_verb(ready):
