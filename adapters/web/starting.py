@@ -116,6 +116,9 @@ class Starting(Generic[T]):
         answer = await rehearse(self._engine, self._request(who, arrived, given))
         if faults or not isinstance(answer, Reply) or not answer.accepted:
             faults += answer.faults
+            if isinstance(answer, Form):
+                empty = (each.name for each in answer.fields if each.required and not each.value)
+                faults += tuple(Fault(name, Text("Please fill this in.")) for name in empty)
             if not faults and isinstance(answer, Reply):
                 return self._drawn(Renderer(reader=answer.reader).page(answer.blocks), answer.reader, 409)
             return await self._form(posted.page, arrived, given | typed, faults)
@@ -180,7 +183,8 @@ class Starting(Generic[T]):
         if not isinstance(form, Form):
             return self._drawn(Renderer(reader=form.reader).page(form.blocks), form.reader, 403)
         if not who.user:
-            form = replace(form, fields=(*form.fields, *_WHO_ARE_YOU)).filled(given)
+            own = (replace(each, value=given.get(each.name, "")) for each in _WHO_ARE_YOU)
+            form = replace(form, fields=(*form.fields, *own))
         form = with_faults(form, faults)
         asked = {field.name for field in form.fields}
         kept = {f"f-{name}": value for name, value in known.items() if name not in asked}

@@ -126,5 +126,5 @@ def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
         *stakeholders,
         *((city,) if city.value else ()),
     )
-    filled = tuple(replace(field, value=field.value or given.get(field.name, "")) for field in asked)
-    return replace(form, title=Text("Start a group"), submit=Text("Continue"), fields=filled)
+    form = replace(form, title=Text("Start a group"), submit=Text("Continue"), fields=asked)
+    return form.filled({**given, "turnout": ""})

@@ -49,7 +49,7 @@ async def test_another_browser_of_the_author_needs_no_more_press(story_url: str)
         at_home, as_browser = {"X-Forwarded-For": "2001:db8:0:1::1"}, {"Sec-Fetch-Dest": "document"}
 
         async def link_of(name: str) -> str:
-            typed = {"f-text": "Too long", "f-own_name": name, "f-own_mail": f"{name}@example.org"}
+            typed = {"f-text": "It is far too long.", "f-own_name": name, "f-own_mail": f"{name}@example.org"}
             form = await site.visitor().reads("/harmattan/P-1")
             action, sent = form.sends("Send comment", **typed)
             await site.visitor().sends(action, sent, **at_home)
@@ -65,6 +65,11 @@ async def test_another_browser_of_the_author_needs_no_more_press(story_url: str)
         assert await posts(zoe, {"X-Forwarded-For": "2001:db8:0:1::2", **as_browser})
         await site.world.passes(minutes=61)
         assert not await posts(late, {**at_home, **as_browser})
+        for days, why in ((20, "Too late"), (20, "This link has ended")):
+            await site.world.passes(days=days)
+            said = (await site.visitor().reads(late)).said
+            assert why in said
+            assert "What you wrote It is far too long." in said
 
 
 async def test_who_comments_from_outside_reads_the_answer_and_says_if_it_helps(site: Site) -> None:

@@ -209,6 +209,22 @@ async def test_bad_input_says_what_to_do_and_keeps_what_was_typed(site: Site) ->
     assert "here already. Choose another name." in again.said
     assert long in again.text
 
+    typed = {"f-name": "Reef", "f-rules": "majority", "f-turnout": "another"}
+    number = await hana.presses("Continue", await hana.reads("/start"), **typed)
+    assert in_sight(number)[3:] == ["Who else?", "How many must vote?"]
+    assert "such as 15. Please fill this in." in number.said
+    assert 'value="another"' not in number.text
+    form = await hana.reads(f"{AT}/ask/group.set?public=yes")
+    assert (
+        'value="My group!"' in (await hana.presses("Make it public", form, **{"f-address": "My group!"})).text
+    )
+
+    missing = await hana.reads(f"{AT}/D-99")
+    assert f"{HEAD} New Hana Ito There is no such page. Open Coastal Data WG" in missing.said
+    assert "Coastal" not in (await site.visitor().reads(f"{AT}/D-99")).said, "it is private"
+    assert (await hana.reads(f"{AT}/P-1).")).address.endswith("/P-1")
+    assert (await hana.reads("/do")).status == 200
+
     new = await hana.reads(f"{AT}/new")
     assert "Ask them then." in (await hana.presses("Call for comments", new)).said, "before they write"
     form = await hana.presses("Question", new)

@@ -150,18 +150,11 @@ async def test_what_did_not_pass_stands_beside_what_was_adopted(world: World, pa
 
 async def test_what_is_private_missing_or_older_looks_alike(world: World, pages: Pages[Session]) -> None:
     await world.person("zoe").says("/group create Hidden", "#other")
-    same = {
-        (await read(pages, address)).body
-        for address in (
-            "/harmattan/P-1",
-            "/harmattan/P-99",
-            "/hidden",
-            "/nowhere",
-            "/nowhere/D-1",
-            "/harmattan/votes",
-        )
-    }
-    assert len(same) == 1
+    for addresses in (
+        ("/harmattan/P-1", "/harmattan/P-99", "/harmattan/votes"),
+        ("/hidden", "/hidden/P-1", "/nowhere", "/nowhere/D-1"),
+    ):
+        assert len({(await read(pages, address)).body for address in addresses}) == 1
 
 
 async def test_becoming_public_takes_48_hours(world: World) -> None:
