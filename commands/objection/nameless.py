@@ -35,12 +35,8 @@ def ways(call: Call[Session], poll: Poll) -> tuple[Suggestion, ...]:
 
 def _region(call: Call[Session], poll: Poll) -> str:
     """Of the caller, where enough others from there could have objected."""
-    voters = {number for _, number in rolls.participants(call.tx, poll.part_of or poll.id)}
-    everybody = [seat for seat in seats.sitting(call.tx, call.group.id) if seat.number in voters]
-    own = next(
-        (seat.region for seat in everybody if call.seat_or_none and seat.number == call.seat.number), ""
-    )
-    return own if own and sum(seat.region == own for seat in everybody) >= FEW else ""
+    seat = call.seat_or_none
+    return (rolls.shared_region(call.tx, poll.id, seat.number, FEW) if seat else None) or ""
 
 
 def _from(region: str) -> Words:

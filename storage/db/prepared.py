@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import cache
+from itertools import starmap
 from typing import TYPE_CHECKING, Any, Generic, TypeVar, cast, overload
 
 import sqlalchemy as sa
@@ -116,7 +117,7 @@ class Prepared(Generic[Row]):
     def rows(self, cursor: Iterable[Any], compiled: _Compiled) -> Iterator[Row]:
         into, read = self._into, compiled.read
         if not compiled.converters:
-            return iter(cursor) if into is tuple else (into(*row) for row in cursor)
+            return iter(cursor) if into is tuple else starmap(into, cursor)
         if into is tuple:
             return (cast(Row, tuple(read(row))) for row in cursor)
         return (into(*read(row)) for row in cursor)

@@ -28,11 +28,12 @@ EVERYBODY: Final = ""
 """In place of a language: the texts that all voters read."""
 _MOST_SHOWN: Final = 20
 """After so many more changes a button is outdated, though none of them has changed what it asks."""
+_as_json: Final = json.JSONEncoder(sort_keys=True, check_circular=False).encode
 
 
 def digest_of(*texts: object) -> str:
     """96 bits of SHA-256 over their JSON, in 16 characters: a button has no room for more."""
-    return urlsafe_b64encode(sha256(json.dumps(texts, sort_keys=True).encode()).digest()[:12]).decode()
+    return urlsafe_b64encode(sha256(_as_json(texts).encode()).digest()[:12]).decode()
 
 
 @frozen

@@ -3,7 +3,7 @@ and a part that is cancelled or comes back. `storage/polls/readings.py` explains
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping
 from datetime import timedelta
 from typing import Final, NamedTuple
 
@@ -16,29 +16,29 @@ from commands.poll.managing import add_entry
 from commands.poll.values import ChangeKind, Edit, State, Visibility
 from storage import news
 from storage.news import Notice
-from storage.polls import ballots, polls, readings, secret_ballots, signatures
-from storage.polls.ballots import Affected
-from storage.polls.polls import Asked, Poll, is_letter
+from storage.polls import ballots, parts, polls, readings, secret_ballots, signatures
+from storage.polls.polls import Poll, is_letter
 from storage.polls.readings import digest_of
+from storage.polls.texts import Asked, Texts
 from storage.session import Session
 
 _UNREAD_FOR: Final = timedelta(minutes=10)
 """Who asked can still mend a call so long after it was posted, and its card does not say so."""
 
 
-class _Texts(NamedTuple):
+class _Digests(NamedTuple):
     """The digests of what one poll says by itself."""
 
     first: str
     translations: Mapping[str, str]
 
 
-def _texts(poll: Poll) -> _Texts:
+def _digests(poll: Texts) -> _Digests:
     first = digest_of(poll.key, poll.question, poll.options, Asked.of(poll))
-    return _Texts(first, {language: digest_of(said) for language, said in poll.translated.items()})
+    return _Digests(first, {language: digest_of(said) for language, said in poll.translated.items()})
 
 
-def _by_language(card: str, *read: _Texts) -> dict[str, str]:
+def _by_language(card: str, *read: _Digests) -> dict[str, str]:
     """The digest of these texts for the readers of each language. `card`: the language of the group."""
     common = digest_of([(each.first, each.translations.get(card)) for each in read])
     languages = sorted({language for each in read for language in each.translations} - {card})
@@ -54,9 +54,9 @@ def readings_of(tx: Session, poll: Poll, card: str, changed: str | None) -> dict
     group. `changed`: see `Readings.after`."""
     whole = polls.whole_of(tx, poll) if poll.part_of is not None else poll
     every = (
-        [poll if part.id == poll.id else part for part in polls.parts(tx, whole.id)] if whole.parts else []
+        [poll if part.id == poll.id else part for part in parts.texts(tx, whole.id)] if whole.parts else []
     )
-    heading, texts = _texts(whole), {part.id: _texts(part) for part in every}
+    heading, texts = _digests(whole), {part.id: _digests(part) for part in every}
     shown = digest_of(heading, [texts[part.id] for part in every if part.state != State.WITHDRAWN])
     listed = whole.digests.after(_by_language(card, heading), shown, changed)
     if whole is not poll:  # Its buttons ask something else. Its heading does not.
@@ -76,26 +76,29 @@ class Effect:
 
     readings: Mapping[int, str]
     """By the id of each poll that it touches."""
-    affected: Sequence[Affected]
+    affected: Mapping[int, bool]
+    """By person: whether their vote or signature counts afterwards."""
 
     @property
     def asked_again(self) -> int:
         """How many votes or signatures stop counting."""
-        return sum(not each.counts for each in self.affected)
+        return len(self.affected) - sum(self.affected.values())
 
 
 def effect_of(call: Call[Session], edited: Poll, changed: str | None, *, tells_all: bool = False) -> Effect:
     """`edited`: the poll with its new texts. `changed`: the language whose readers are asked again, or EVERYBODY; None
     for nobody. `tells_all`: those whose votes stay are affected, too."""
     if edited.state != State.OPEN:
-        return Effect({}, ())
+        return Effect({}, {})
     tx = call.tx
     listed = readings_of(tx, edited, call.group.language, changed)
     if edited.visibility == Visibility.SECRET:
         voters = ballots.persons_who_voted(tx, edited.id) if tells_all or changed is not None else ()
-        return Effect(listed, [Affected(person_id, changed is None) for person_id in voters])
+        return Effect(listed, dict.fromkeys(voters, changed is None))
     affected = signatures.affected if is_letter(edited.method) else ballots.affected
-    return Effect(listed, affected(tx, edited.id, "" if tells_all else edited.readings, listed[edited.id]))
+    return Effect(
+        listed, dict(affected(tx, edited.id, "" if tells_all else edited.readings, listed[edited.id]))
+    )
 
 
 def save(
@@ -104,8 +107,7 @@ def save(
 ) -> None:  # fmt: skip
     """Puts an edit on the record, counts votes for the new texts from now on, and tells whose vote it affects."""
     tx, whole_id = call.tx, poll.part_of or poll.id
-    for poll_id, listed in effect.readings.items():
-        polls.change(tx, poll_id, readings=listed)
+    polls.list_readings(tx, effect.readings)
     after = effect.readings.get(poll.id, "")
     digest = {"digest": next(iter(readings.read(after).shown))} if after else {}
     seq = add_entry(call, poll, _ENTRIES[kind], call.seat.number, {**facts, **digest}, reason=reason)
@@ -124,13 +126,9 @@ def save(
     else:
         waits = poll.part_of is not None and effect.asked_again > 0
         ballots.note_edit(tx, whole_id, poll.id, before, after, seq, waits)
-    if (
-        (poll.parts or poll.part_of)
-        and kind is not ChangeKind.CORRECTED
-        and any(each.counts for each in effect.affected)
-    ):
+    if (poll.parts or poll.part_of) and kind is not ChangeKind.CORRECTED and any(effect.affected.values()):
         wholes.check_who_finished(call, polls.whole_of(tx, poll))
-    news.note_all(tx, Notice([each.person_id for each in effect.affected], poll.closes_at), call.at)
+    news.note_all(tx, Notice([*effect.affected], poll.closes_at), call.at)
 
 
 _ENTRIES: Mapping[ChangeKind, str] = {

@@ -27,7 +27,7 @@ from commands.poll.rules.terms import FILL_SEVERAL, LEAST_SECRET, Counting, Roll
 from commands.poll.rules.thresholds import BadFraction, Threshold
 from storage.groups import people
 from storage.polls import ballots
-from storage.polls.polls import Poll
+from storage.polls.polls import PollBase
 from storage.session import Session
 
 _MOST_OF_A_DAY = timedelta(hours=22)
@@ -206,7 +206,7 @@ def _options_at(call: Call[Session], options: Sequence[str], typed: str) -> list
     ]
 
 
-def with_suggested_time(tx: Session, poll: Poll, rules: Rules, result: Result) -> Result:
+def with_suggested_time(tx: Session, poll: PollBase, rules: Rules, result: Result) -> Result:
     """The result of a search for a meeting time, with the suggested moment. Votes are not enough for that: it depends
     on where people live."""
     if rules.method is not Method.AVAILABILITY:

@@ -44,7 +44,6 @@ from storage import news, outbox
 from storage.db import numbers
 from storage.db.normalize import folded
 from storage.groups import groups, marks, people
-from storage.news import Notice
 from storage.polls import (
     about_people,
     alternates,
@@ -57,7 +56,8 @@ from storage.polls import (
     rolls,
     secret_ballots,
 )
-from storage.polls.polls import Asked, Poll
+from storage.polls.polls import Poll
+from storage.polls.texts import Asked
 from storage.session import Session
 
 MORE_DAYS = Text("More time to vote")
@@ -185,8 +185,8 @@ def _with_parts(call: Call[Session], form: Form, like: Poll | None) -> Form:
 
 def _written_parts(tx: Session, like: Poll) -> str:
     """As one would write them."""
-    parts = polls.parts(tx, like.id)
-    return "\n\n".join(f"{part.part}. {part.question}\n{part.text}".strip() for part in parts)
+    every = polls.parts(tx, like.id)
+    return "\n\n".join(f"{part.part}. {part.question}\n{part.text}".strip() for part in every)
 
 
 def open_for(call: Call[Session], ready: Draft) -> Poll:
@@ -206,31 +206,23 @@ def add_poll(call: Call[Session], ready: Draft) -> Poll:
     number = numbers.next_number(tx, call.group.id, "poll")
     poll = polls.add(tx, ready.poll.model_copy(update={"number": number}))
     charters.open_under(tx, poll.id, bounds.kept.id, bounds.kind, applies=ready.applies)
-    add_parts(tx, poll, ready.parts, bounds.kept.id, bounds.kind, applies=ready.applies)
+    _add_parts(tx, poll, ready.parts)
     return poll
 
 
-def add_parts(
-    tx: Session, whole: Poll, told: Iterable[PartText], charter_id: int, kind: str, *, applies: bool
-) -> None:
+def _add_parts(tx: Session, whole: Poll, told: Iterable[PartText]) -> None:
     """Stores them beside the whole, which is not open yet."""
-    for place, each in enumerate(told, 1):
-        part = polls.add(tx, _part(whole, place, each))
-        charters.open_under(tx, part.id, charter_id, kind, applies=applies)
-
-
-def _part(whole: Poll, place: int, told: PartText) -> Poll:
-    """A poll like any other, without a card, a roll and a time of its own. Its key tells on whose card it stands."""
-    own = {
-        "key": f"{whole.key}.{place}",
-        "part_of": whole.id,
-        "part": told.number,
-        "parts": 0,
-        "translations": "",
-    }
-    options = (told.title,) if whole.method == Method.SCORE else ()
-    told_of = {"question": told.title, "text": told.text, "link": "", "options": options}
-    return whole.model_copy(update={**own, **told_of})
+    is_graded = whole.method == Method.SCORE
+    own = (
+        {
+            "part": each.number,
+            "question": each.title,
+            "text": each.text,
+            "options": (each.title,) if is_graded else (),
+        }
+        for each in told
+    )
+    parts.add(tx, whole, own)
 
 
 def open_now(call: Call[Session], poll: Poll, roll: tuple[RollSize, ...], by: int | None) -> Poll:
@@ -255,13 +247,12 @@ def open_now(call: Call[Session], poll: Poll, roll: tuple[RollSize, ...], by: in
     looks.ask(tx, group_id, at)
     for home in groups.homes(tx, group_id):
         outbox.post_card(tx, CARD, poll.key, home, at)
-    news.note_all(tx, Notice(rolls.by_mail(tx, poll.id), closes_at), at)
+    if roll:
+        news.note_by_mail(tx, group_id, at, closes_at)
     if poll.parts:
         parts.follow(tx, poll.id)
-    for poll_id, listed in edits.readings_of(
-        tx, poll, people.group_of(tx, group_id).language, readings.EVERYBODY
-    ).items():
-        polls.change(tx, poll_id, readings=listed)
+    language = people.group_of(tx, group_id).language
+    polls.list_readings(tx, edits.readings_of(tx, poll, language, readings.EVERYBODY))
     now = polls.by_key(tx, group_id, poll.key)
     assert now is not None, "a poll that was just written"
     members: dict[str, Canonical] = {"roll": _roll_facts(tx, now)}
@@ -291,8 +282,8 @@ def plan_next(call: Call[Session], poll: Poll) -> None:
     like = charters.of_poll(tx, poll.id)
     charter = charters.in_force(tx, poll.group_id).id
     charters.open_under(tx, new.id, charter, like.kind, applies=like.applies)
-    told = (PartText(part.part, part.question, part.text) for part in polls.parts(tx, poll.id))
-    add_parts(tx, new, told, charter, like.kind, applies=like.applies)
+    told = (PartText(part.part, part.question, part.text) for part in parts.texts(tx, poll.id))
+    _add_parts(tx, new, told)
     repeats.add(tx, repeat.model_copy(update={"poll_id": new.id}))
     outbox.add_timer(tx, Start.path, new.key, opens_at)
     add_entry(call, new, "poll.scheduled", None, facts_of(tx, new))
@@ -324,7 +315,7 @@ def facts_of(tx: Session, poll: Poll) -> dict[str, Canonical]:
     if poll.parts:
         optional["parts"] = [
             {"part": part.part, "question": part.question, **({"text": part.text} if part.text else {})}
-            for part in polls.parts(tx, poll.id)
+            for part in parts.texts(tx, poll.id)
         ]
     facts: dict[str, Canonical] = {
         "question": poll.wording or poll.question,
@@ -350,19 +341,13 @@ def facts_of(tx: Session, poll: Poll) -> dict[str, Canonical]:
 
 def _roll_facts(tx: Session, poll: Poll) -> list[Canonical]:
     """The participants who can vote, by stakeholder group, and those of them who are away."""
-    members, away = _by_stakeholder(rolls.participants(tx, poll.id)), _by_stakeholder(rolls.away(tx, poll.id))
+    found = rolls.participants(tx, poll.id)
     facts: list[Canonical] = []
     for size in roll_of(poll):
-        name = size.stakeholder
-        group: dict[str, Canonical] = {"stakeholder": name, "participants": members.get(name, [])}
-        if name in away:
-            group["away"] = away[name]
-        facts.append(group)
+        here, away = (found.get((size.stakeholder, available), []) for available in (True, False))
+        group: dict[str, Canonical] = {
+            "stakeholder": size.stakeholder,
+            "participants": [*sorted(here + away)],
+        }
+        facts.append({**group, "away": [*sorted(away)]} if away else group)
     return facts
-
-
-def _by_stakeholder(participants: Iterable[tuple[str, int]]) -> dict[str, list[Canonical]]:
-    numbers: dict[str, list[Canonical]] = {}
-    for stakeholder, number in participants:
-        numbers.setdefault(stakeholder, []).append(number)
-    return numbers

@@ -31,7 +31,8 @@ from commands.poll.rules.terms import RollSize, Rules, roll_total
 from commands.poll.rules.thresholds import BadFraction, Threshold
 from commands.poll.values import Reasons, State, Visibility
 from commands.poll.voting.eligibility import roll_now
-from storage.polls.polls import Asked, Poll, to_everybody
+from storage.polls.polls import Poll, to_everybody
+from storage.polls.texts import Asked
 from storage.session import Session
 
 WEEK = timedelta(days=7)

@@ -14,7 +14,7 @@ from commands.poll.commands import Check
 from commands.poll.details import roll_as_json, roll_of, rules_of
 from commands.poll.rules.terms import roll_total
 from commands.poll.values import State
-from commands.poll.voting.turnout import with_time
+from commands.poll.voting.turnout import asked_at, with_time
 from storage import outbox
 from storage.polls import parts, polls
 from storage.polls.polls import Poll
@@ -39,15 +39,14 @@ def follow(tx: Session, whole_id: int) -> None:
     whole = polls.by_id(tx, whole_id)
     if whole is None or whole.ended_at is not None:
         return
-    living = {part.id: part for part in polls.parts(tx, whole_id) if part.ended_at is None}
+    edited = parts.edited(tx, whole_id)
     parts.follow(tx, whole_id)
     rules = rules_of(whole)
-    for part in living.values():
-        if part.edited_at is not None:  # People had less time to read it, so it may need more votes.
-            own = with_time(tx, part, rules_of(part), part.edited_at, whole.closes_at)
-            if own.turnout > rules.turnout:
-                stricter = replace(rules, turnout=own.turnout, few=own.few)
-                polls.change(tx, part.id, rules=json.dumps(stricter.to_json()))
+    for part in edited:  # People had less time to read it, so it may need more votes.
+        own = with_time(tx, part, rules_of(part), asked_at(part), whole.closes_at)
+        if own.turnout > rules.turnout:
+            stricter = replace(rules, turnout=own.turnout, few=own.few)
+            polls.change(tx, part.id, rules=json.dumps(stricter.to_json()))
     for part_id, aside in groupby(sorted(parts.aside(tx, whole_id)), lambda each: each.poll_id):
         sizes = {size.stakeholder: size for size in roll_of(whole)}
         for each in aside:
@@ -55,8 +54,7 @@ def follow(tx: Session, whole_id: int) -> None:
             sizes[each.stakeholder] = replace(
                 size, seats=size.seats - each.seats, available=size.available - each.available
             )
-        if part_id in living:
-            polls.change(tx, part_id, roll=roll_as_json(tuple(sizes.values())))
+        polls.change(tx, part_id, roll=roll_as_json(tuple(sizes.values())))
 
 
 def check_who_finished(call: Call[Session], whole: Poll, after_seat: int | None = None) -> None:

@@ -51,13 +51,13 @@ def evidence(tx: Session, poll: PollBase) -> Evidence:
     result, raised = result_json.read(poll.result), objections.against(tx, poll.id)
     line, verdict = result.overall, result.verdict
     is_known = bool(result.method.traits.favour) and not line.withheld and not poll.parts
-    given_up = raised.content.intersection(ballots.voters_for(tx, poll.id, OBJECT))
+    given_up = sum(ballots.choice_of(tx, poll.id, number) == OBJECT for number in raised.content)
     return Evidence(
         seats=line.seats,
         voted=line.voted,
         silent=line.seats - line.voted,
         in_favour=verdict.yes if is_known else None,
-        against=max(0, verdict.no - len(given_up)) if is_known else None,
+        against=max(0, verdict.no - given_up) if is_known else None,
         assents=read_rules(poll.rules).assents,
         too_few=verdict.no_result,
         open_objections=len(raised.standing),

@@ -48,19 +48,20 @@ def nudge(call: Call[Session], command: Nudge) -> Reply:
     homes = groups.homes(tx, poll.group_id)
     for home in homes:
         outbox.come_down(tx, REMINDER, poll.key, home, call.at)
-    boxes = [box for each in awaited.persons(tx, poll, call.at) if (box := news.mailbox(tx, each))]
-    by_mail = [box.person_id for box in boxes if box.by_mail and box.takes(call.at)]
-    for person_id in by_mail:
-        news.tell_again(tx, person_id, poll.key)
-    news.note_all(tx, Notice(by_mail, poll.closes_at, urgent=True), call.at)
+    missing = awaited.persons(tx, poll, call.at)
+    news.note_all(tx, Notice(missing, poll.closes_at, urgent=True, again=poll.key), call.at)
     add_entry(call, poll, "poll.nudged", call.seat.number)
     told: list[Words] = [Text("Reminded: the channel sees this poll again.")] if homes else []
-    if by_mail or not homes:
+    if len(missing) > news.AT_ONCE:  # Timers find out how each of them reads.
+        told.append(Text("People without a chat are reminded in their next e-mail."))
+        return Reply(tuple(map(Paragraph, told)))
+    boxes = [box for each in missing if (box := news.mailbox(tx, each))]
+    if (by_mail := sum(box.takes_mail(call.at) for box in boxes)) or not homes:
         told.append(
             Plural(
                 "{n} person is reminded in their next e-mail.",
                 "{n} people are reminded in their next e-mail.",
-                n=len(by_mail),
+                n=by_mail,
             )
         )
     if not homes and any(box.account is None for box in boxes):

@@ -13,7 +13,7 @@ from commands.poll.managing import add_entry
 from commands.poll.values import ChangeKind, State, Visibility
 from storage import news
 from storage.news import Notice
-from storage.polls import ballots, parts, rolls, secret_ballots
+from storage.polls import ballots, parts, secret_ballots
 from storage.polls.polls import Poll
 from storage.session import Session
 
@@ -37,7 +37,7 @@ def renew_unreadable(call: Call[Session], command: Renew) -> Reply:
 
 def renew(call: Call[Session], poll: Poll) -> None:
     tx = call.tx
-    people = sorted({*rolls.by_mail(tx, poll.id), *ballots.persons_who_voted(tx, poll.id)})
+    voters = ballots.persons_who_voted(tx, poll.id)
     until = max(poll.closes_at, call.at.replace(second=0, microsecond=0) + TIME_TO_VOTE)
     facts = stay_open(call, poll, until) if until > poll.closes_at else {}
     ballots.clear(tx, poll.id)
@@ -45,4 +45,5 @@ def renew(call: Call[Session], poll: Poll) -> None:
     if poll.visibility == Visibility.SECRET:
         secret_ballots.renew(tx, poll.id, call.key())
     add_entry(call, poll, "poll.renewed", None, facts, change=ChangeKind.RENEWED)
-    news.note_all(tx, Notice(people, until), call.at)
+    news.note_all(tx, Notice(voters, until), call.at)
+    news.note_by_mail(tx, poll.group_id, call.at, until)

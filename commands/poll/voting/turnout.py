@@ -15,7 +15,7 @@ from commands.poll.rules.turnout import Apart, Needed, after_workdays, needed
 from storage.groups import marks, people
 from storage.polls import participation, rolls
 from storage.polls.objections import PollObjections
-from storage.polls.polls import Poll
+from storage.polls.polls import Poll, PollBase
 from storage.session import Session
 
 
@@ -52,25 +52,25 @@ def needed_in(
     return needed(turnout, here + sum(marks.unmet(tx, group_id).values()), voters - here, Method(method))
 
 
-def asked_at(poll: Poll) -> datetime:
+def asked_at(poll: PollBase) -> datetime:
     """Since when people can answer the question as it is now."""
     return max(poll.opens_at, poll.edited_at or poll.opens_at)
 
 
-def with_time(tx: Session, poll: Poll, rules: Rules, asked_at: datetime, closes_at: datetime) -> Rules:
+def with_time(tx: Session, poll: PollBase, rules: Rules, asked_at: datetime, closes_at: datetime) -> Rules:
     """The rules of a poll that closes then: with enough time, few votes decide."""
     if rules.few and closes_at >= enough_from(tx, poll, asked_at):
         return replace(rules, turnout=rules.few, few=0)
     return rules
 
 
-def enough_from(tx: Session, poll: Poll, asked_at: datetime) -> datetime:
+def enough_from(tx: Session, poll: PollBase, asked_at: datetime) -> datetime:
     """When a poll has to close at the earliest so that few votes decide it."""
     after = (terms_of(tx, poll).turnout or HALF).after or timedelta(0)
     return after_workdays(asked_at, after, people.group_of(tx, poll.group_id).zone)
 
 
-def apart(tx: Session, poll: Poll, raised: PollObjections) -> Apart:
+def apart(tx: Session, poll: PollBase, raised: PollObjections) -> Apart:
     """The votes that do not help to reach that number."""
     found = participation.apart(tx, poll, poll.opens_at - NEW_FOR, objections=bool(raised.holders))
     others = sum(each.number for each in found if not each.is_asker)
