@@ -25,17 +25,19 @@ def _vacancy(tx: Session, election: Election) -> tuple[Candidate, Candidate] | N
     """Who left a place, and who is next. Who has only left the channel may come back, and keeps theirs."""
     everybody = elections.candidates(tx, election.id)
     left = (each for each in everybody if each.has_place and not _holds(tx, election, each))
-    leaver, follower = next(left, None), next(_waiting(election, everybody), None)
+    leaver = next(left, None)
+    follower = next(_waiting(tx, election, everybody), None) if leaver else None
     return (leaver, follower) if leaver and follower else None
 
 
-def _waiting(election: Election, everybody: Iterable[Candidate]) -> Iterator[Candidate]:
+def _waiting(tx: Session, election: Election, everybody: Iterable[Candidate]) -> Iterator[Candidate]:
     """Who could follow, the next one first. Of equals, that is who stood first."""
+    room_of = names.room_of_organisations(election, names.holders(tx, election))
     return (
         each
         for each in sorted(everybody, key=lambda each: (each.stage != Stage.ASKED, each.rank))
         if each.rank and each.stage in (Stage.STANDS, Stage.ASKED) and each.role
-        if Role(each.role).rank < election.gives.rank
+        if Role(each.role).rank < election.gives.rank and room_of(each.organisation)
     )
 
 
@@ -81,7 +83,7 @@ def follow(call: Call[Session], command: Follow) -> Reply:
         case Step.DECLINE:
             elections.change(tx, follower, stage=Stage.DECLINED.value)
             record.note(call, "election.declined", poll, about)
-            _tell_coordinators(call)
+            news.note_coordinators(call.tx, call.group.id, call.at)
             return Reply.of(Text("Thank you. You do not take this place."))
         case Step.ACCEPT:
             results.must_have_room(call, election, [follower.participant])
@@ -90,11 +92,6 @@ def follow(call: Call[Session], command: Follow) -> Reply:
             elections.change(tx, follower, stage=Stage.FOLLOWED.value, has_place=True)
             call.emit(MembersChanged((follower.participant,)))
             return Reply.of(Text("Your role: {role}.", role=views.place(election)))
-
-
-def _tell_coordinators(call: Call[Session]) -> None:
-    for seat in seats.coordinators(call.tx, call.group.id):
-        news.note(call.tx, seat.person_id, call.at)
 
 
 def members_changed(call: Call[Session], event: MemberLeft | MembersChanged | MembersRemoved) -> None:
@@ -106,7 +103,7 @@ def members_changed(call: Call[Session], event: MemberLeft | MembersChanged | Me
             if poll.ended_at is None:
                 asking.refresh_card(call.tx, poll)
             elif _vacancy(call.tx, election):
-                _tell_coordinators(call)
+                news.note_coordinators(call.tx, call.group.id, call.at)
 
 
 def needs(call: Call[Session]) -> Iterable[Need]:
@@ -124,6 +121,6 @@ def needs(call: Call[Session]) -> Iterable[Need]:
         if follower.stage == Stage.ASKED and follower.participant == seat.number:
             yield views.asked_to_follow(poll, election, elsewhere)
         elif follower.stage != Stage.ASKED and seat.coordinates:
-            waiting = _waiting(election, elections.candidates(tx, election.id))
+            waiting = _waiting(tx, election, elections.candidates(tx, election.id))
             equals = [each.name for each in waiting if each.rank == follower.rank]
             yield views.next_in_vote(poll, leaver, follower, equals, elsewhere)
