@@ -161,6 +161,17 @@ async def test_a_translation_on_the_card_is_read_by_everybody(world: World) -> N
     assert "That is too soon" in (await ana.says(f'/poll P-1 translate english "{KEEP}"')).text
 
 
+async def test_no_other_text_comes_on_the_card_with_another_language_of_the_group(world: World) -> None:
+    ana, *_ = await four(world)
+    await ana.says(f'/poll "{PUBLISH}"')
+    await ana.says('/poll P-1 translate french "Garder les données secrètes"')
+    assert "Voters would read another text of P-1." in (await ana.says("/group set language:fr")).text
+    assert (await ana.says("/poll P-1 cancel")).ok
+    assert not (await ana.says("/group set language:fr")).ok, "it can open again"
+    await world.passes(hours=1)
+    assert (await ana.says("/group set language:fr")).ok
+
+
 async def test_secret_votes_keep_no_language(world: World) -> None:
     ana, ben, *_ = await four(world)
     await ana.says('/poll "Adpot the draft?" secret:yes')

@@ -18,8 +18,7 @@ from storage import news
 from storage.news import Notice
 from storage.polls import ballots, parts, polls, readings, secret_ballots, signatures
 from storage.polls.polls import Poll, is_letter
-from storage.polls.readings import digest_of
-from storage.polls.texts import Asked, Texts
+from storage.polls.readings import Asked, Texts, digest_of
 from storage.session import Session
 
 _UNREAD_FOR: Final = timedelta(minutes=10)

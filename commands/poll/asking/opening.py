@@ -57,7 +57,7 @@ from storage.polls import (
     secret_ballots,
 )
 from storage.polls.polls import Poll
-from storage.polls.texts import Asked
+from storage.polls.readings import Asked
 from storage.session import Session
 
 MORE_DAYS = Text("More time to vote")

@@ -32,7 +32,7 @@ from commands.poll.rules.thresholds import BadFraction, Threshold
 from commands.poll.values import Reasons, State, Visibility
 from commands.poll.voting.eligibility import roll_now
 from storage.polls.polls import Poll, to_everybody
-from storage.polls.texts import Asked
+from storage.polls.readings import Asked
 from storage.session import Session
 
 WEEK = timedelta(days=7)

@@ -6,6 +6,7 @@ left, all who had the role are on the roll.
 
 from __future__ import annotations
 
+import json
 from collections import Counter
 from collections.abc import Mapping
 from dataclasses import replace
@@ -26,9 +27,8 @@ from commands.poll.rules.terms import (
     with_member,
     without_member,
 )
-from commands.poll.values import CARD
 from commands.poll.voting import awaited
-from storage import outbox
+from commands.poll.voting.turnout import asked_at, with_turnout
 from storage.groups import marks
 from storage.polls import polls, rolls, speakers
 from storage.session import Session
@@ -62,7 +62,9 @@ def roles_counted(call: Call[Session], event: RolesCounted) -> None:
             polls.change(
                 tx, poll.id, roll=roll_as_json(with_unmet(roll_of(poll), more)), marks=str(KeptPlaces(unmet))
             )
-            outbox.refresh_cards(tx, CARD, poll.key)
+            rules = with_turnout(tx, poll, poll.opens_at, poll.closes_at, asked_at(poll)).to_json()
+            polls.change(tx, poll.id, rules=json.dumps(rules))
+            add_entry(call, poll, "poll.admitted", None, {"participants": [], "rules": rules})
         elif kept - unmet != places.lapsed:
             polls.change(tx, poll.id, marks=str(KeptPlaces(kept, kept - unmet)))
             awaited.tell_asker_when_complete(call, poll)
