@@ -25,6 +25,7 @@ from commands.charter.handlers import ADOPTED, PURPOSE, how_many_vote, needed_no
 from commands.charter.library import presets
 from commands.charter.rules import Override, overridden, read_overrides
 from commands.poll.api import asking
+from commands.poll.api.asking import group_rules
 from storage import outbox, record
 from storage.groups import groups
 from storage.polls import charters, consequences, polls, rolls
@@ -164,7 +165,7 @@ def _adopt(
 
 def _wanted(call: Call[Session], command: Propose) -> Charter:
     """The charter with its overrides. Raises Refusal where it cannot be adopted here."""
-    wanted = overridden(command.preset, command.overrides, asking.canonical, asking.loosened)
+    wanted = overridden(command.preset, command.overrides, group_rules.canonical, group_rules.loosened)
     for kind in ("", *wanted.kinds):
         _check_rules(wanted, kind)
     _check_represented(call, wanted)
@@ -191,14 +192,14 @@ def _check_rules(wanted: Charter, kind: str) -> None:
     """Raises Refusal where no poll of this kind is possible: its method has no such rules, or cannot be secret."""
     terms = wanted.of(kind)
     ruled = terms.ruled(terms.methods[0])
-    if missing := asking.lacks(ruled):
+    if missing := group_rules.lacks(ruled):
         raise Refusal(views.unfit(terms.methods[0], missing))
-    if terms.visibility == "secret" and not asking.can_be_secret(ruled):
+    if terms.visibility == "secret" and not group_rules.can_be_secret(ruled):
         raise Refusal(
             Text(
                 "Under these rules no poll could be secret, as {visibility} asks: {rules} Leave it out, or"
                 " choose another method.",
                 visibility=Code(f"{kind}.visibility=secret" if kind else "visibility=secret"),
-                rules=asking.explain(ruled),
+                rules=group_rules.explain(ruled),
             )
         )

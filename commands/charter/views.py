@@ -14,7 +14,7 @@ from bot.text import Code, Day, Plural, Text, Words, listing, verbatim
 from bot.text.phrases import labelled, rules_name
 from commands.charter import labels
 from commands.charter.library import OURS
-from commands.poll.api import asking
+from commands.poll.api.asking import group_rules
 
 
 def sourced(value: Words, source: str) -> Words:
@@ -98,7 +98,7 @@ def rules(
 
 def _usual(charter: Charter) -> Words:
     """What the usual poll needs to pass."""
-    return asking.explain(charter.terms.ruled(charter.terms.methods[0]))
+    return group_rules.explain(charter.terms.ruled(charter.terms.methods[0]))
 
 
 def how(charter: Charter) -> Words:

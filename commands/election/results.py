@@ -64,7 +64,7 @@ def _open_vote(call: Call[Session], asked: PollBase, election: Election) -> None
             asked.question if is_ranked else write(question, call.group.reader, PlainMarkup()),
             purpose=elections.VOTE,
             subject=election.key,
-            ranking=asking.as_answers([seat.name for seat in people]) if is_ranked else (),
+            ranking=[seat.name for seat in people] if is_ranked else (),
             places=to_fill,
             limits=limits,
             lasts=closes - call.at,

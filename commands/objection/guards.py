@@ -8,7 +8,7 @@ from bot.refusals import Refusal, not_allowed
 from bot.text import At, Bold, Text, When, phrases
 from commands.objection import nameless, views
 from commands.objection.commands import LIVE, Kind, State
-from commands.poll.api import voting
+from commands.poll.api.results import declaring
 from commands.poll.api.voting import guests
 from storage.groups import seats
 from storage.polls import elections, objections, pending_outcomes, polls
@@ -121,7 +121,7 @@ def may_overrule(call: Call[Session], objection: Objection) -> None:
     assert poll is not None, "a poll is never deleted"
     if objection.nameless and is_own(call, objection):
         raise not_allowed(Text("This is your own objection. Somebody else rules on it."))
-    if why := voting.why_not_neutral(call.tx, poll, call.seat.number):
+    if why := declaring.why_not_neutral(call.tx, poll, call.seat.number):
         raise not_allowed(Text("Only a neutral facilitator can overrule it. {why}", why=why))
 
 

@@ -12,7 +12,7 @@ from bot.text import Text, Words
 from bot.text.writer import PlainMarkup, write
 from commands.objection.commands import LIVE, Accept, Keep, Kind, Raise, Shown, Withdraw
 from commands.objection.parts import part_named
-from commands.poll.api import results
+from commands.poll.api.results import declaring
 from storage import news
 from storage.groups import people, seats
 from storage.polls import objections, rolls
@@ -107,4 +107,4 @@ def must_not_be_named(call: Call[Session], poll: Poll, participant: int) -> None
 
 def _can_be_nameless(poll: Poll) -> bool:
     """Whether people may object without their name. Where somebody declares the outcome, they have to talk to them."""
-    return poll.visibility != "secret" and not results.leaves_outcome(poll)
+    return poll.visibility != "secret" and not declaring.leaves_outcome(poll)

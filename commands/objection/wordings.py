@@ -15,7 +15,7 @@ from bot.text.phrases import lines
 from bot.text.writer import PlainMarkup, write
 from commands.objection import guards, nameless, views
 from commands.objection.commands import LIVE, Choose, Kind, Resolution, Use
-from commands.poll.api import asking, voting
+from commands.poll.api import asking, results, voting
 from storage import news, outbox, record
 from storage.polls import consequences, objections, polls
 from storage.polls.objections import Objection
@@ -166,7 +166,7 @@ def choose(call: Call[Session], command: Choose) -> Reply:
         "\n".join(f"{name}: {line}" for line in text.splitlines() if line.strip())
         for name, text in zip(names, texts, strict=False)
     )
-    if len(texts) > asking.MOST_RANKED or len(every) > asking.LONGEST_TEXT:
+    if len(texts) > asking.MOST_RANKED or len(every) > results.part_lists.LONGEST_TEXT:
         line = Code(f'/objection choose {part.short} only:"{", ".join(each.short for each in proposed[:2])}"')
         raise Refusal(
             Text("These wordings are too long for one ranking. Name some of them: {line}", line=line)

@@ -17,7 +17,7 @@ from bot.refusals import Refusal
 from bot.text.writer import PlainMarkup, write
 from commands.charter.library import FOLDER, load, presets
 from commands.charter.rules import Override, overridden, read_overrides
-from commands.poll.api import asking
+from commands.poll.api.asking import group_rules
 
 NAMES = (
     "ietf-rough-consensus", "gnso-working-group", "gnso-council", "w3c-consensus", "w3c-vote", "ripe-pdp",
@@ -32,7 +32,7 @@ each_preset = pytest.mark.parametrize("name", NAMES)
 
 def tightened(preset: str, typed: str) -> Charter:
     """The preset with these overrides."""
-    return overridden(presets()[preset], read_overrides(typed), asking.canonical, asking.loosened)
+    return overridden(presets()[preset], read_overrides(typed), group_rules.canonical, group_rules.loosened)
 
 
 def faults(preset: str, typed: str) -> list[str]:
@@ -69,7 +69,7 @@ def test_thresholds_are_written_canonically(name: str) -> None:
     for terms in (charter.terms, *charter.kinds.values()):
         for term in ("threshold", "group_threshold"):
             if said := getattr(terms, term):
-                assert asking.canonical({"method": "vote", term: said})[term] == said
+                assert group_rules.canonical({"method": "vote", term: said})[term] == said
 
 
 @each_preset

@@ -18,7 +18,7 @@ from commands.decision.rules import (
     split_outcome,
     why_excluded,
 )
-from commands.poll.api.results import Evidence
+from commands.poll.api.results import declaring
 
 GNSO = (
     "full consensus", "consensus", "strong support but significant opposition", "divergence", "minority view",
@@ -37,9 +37,9 @@ def weighed(
     standing: int = 0,
     overruled: int = 0,
     unanswered: int = 0,
-) -> Evidence:
+) -> declaring.Evidence:
     known = favour is not None and against is not None
-    return Evidence(
+    return declaring.Evidence(
         in_favour=favour,
         against=against,
         seats=seats,
@@ -52,7 +52,7 @@ def weighed(
     )
 
 
-def carried(among: tuple[str, ...], held: Evidence) -> list[str]:
+def carried(among: tuple[str, ...], held: declaring.Evidence) -> list[str]:
     """The designations that the evidence can carry."""
     return [each for each in among if why_excluded(each, among, held) is None]
 
@@ -89,7 +89,9 @@ def carried(among: tuple[str, ...], held: Evidence) -> list[str]:
         (("good enough", "not yet"), weighed(0, 9), ["good enough", "not yet"]),
     ],
 )
-def test_what_the_evidence_can_carry(among: tuple[str, ...], held: Evidence, wanted: list[str]) -> None:
+def test_what_the_evidence_can_carry(
+    among: tuple[str, ...], held: declaring.Evidence, wanted: list[str]
+) -> None:
     assert carried(among, held) == list(wanted)
 
 

@@ -1,5 +1,4 @@
-"""How other features ask the group, and what they may know of rules. To them, the rules of a poll are a mapping of
-names to strings and whole numbers (`Ruled`)."""
+"""How other features ask the group."""
 
 from __future__ import annotations
 
@@ -10,19 +9,17 @@ from dataclasses import replace
 from datetime import date, datetime, timedelta
 from fractions import Fraction
 from string import ascii_uppercase
-from types import MappingProxyType
 from typing import Final
 
 from bot.boundary import Reply
-from bot.charters import Ruled, read_charter
 from bot.feature import Call
 from bot.frozen import frozen
 from bot.refusals import Refusal
-from bot.text import Text, Words
-from commands.poll.asking import calls
+from bot.text import Text
+from commands.poll.asking import calls, group_rules
 from commands.poll.asking.budgets import must_have_poll_left
 from commands.poll.asking.changes import keep_open_for_edit, leave_time, may_amend, reword_part
-from commands.poll.asking.charter_limits import bounds_of, lacks, terms_of
+from commands.poll.asking.charter_limits import bounds_of
 from commands.poll.asking.opening import must_be_new, open_for, rules_of_calls
 from commands.poll.asking.validate import draft
 from commands.poll.commands import Call as CallForConsensus
@@ -30,57 +27,38 @@ from commands.poll.commands import Open
 from commands.poll.details import details_of
 from commands.poll.managing import must_be_open
 from commands.poll.results.outcome import outcome_of
-from commands.poll.rules import tightening
-from commands.poll.rules.methods import Form, Method, Secrecy
+from commands.poll.rules.methods import Form, Method
 from commands.poll.rules.options import BadOptions, check_options
-from commands.poll.rules.part_lists import LONGEST_TEXT
 from commands.poll.rules.scores import LEVELS, marks_of
 from commands.poll.rules.slots import is_day, moment, stamp_of
-from commands.poll.rules.terms import Counting, Rules, read_rules
-from commands.poll.rules.thresholds import Threshold
-from commands.poll.rules.turnout import Needed
+from commands.poll.rules.terms import Counting, read_rules
 from commands.poll.rules.verdict import Case
 from commands.poll.values import CARD, ChangeKind, ConsequenceDue, PollReopened, State
-from commands.poll.views import card, words
-from commands.poll.views.rule import abstaining, threshold_words, turnout_words, what_decides
-from commands.poll.voting.turnout import needed_in
+from commands.poll.views import card
 from storage import outbox
-from storage.polls import about_people, ballots, charters, polls
+from storage.polls import about_people, ballots, polls
 from storage.polls.polls import Poll, PollBase
 from storage.session import Session
 
 __all__ = [
-    "LONGEST_TEXT",
     "MOST_RANKED",
     "ConsequenceDue",
-    "Needed",
     "PollReopened",
-    "as_answers",
     "ask_for_names",
     "call_agreed",
     "call_for",
-    "can_be_secret",
-    "canonical",
-    "explain",
     "find_time",
     "found_time",
+    "group_rules",
     "keep_open_for_edit",
-    "lacks",
     "leave_time",
-    "loosened",
     "may_amend",
-    "method_text",
     "must_be_open",
     "must_have_poll_left",
-    "needed_in",
     "open_binding_poll",
     "refresh_card",
     "reword_part",
     "shortest",
-    "source_of",
-    "terms_of",
-    "threshold_text",
-    "turnout_words",
     "was_undone",
 ]
 
@@ -115,7 +93,7 @@ def open_binding_poll(
     Nobody can edit it or close it early. It `lasts` a week, and never less than the rules ask.
 
     A question about `people`, by their numbers, is a vote that nobody can block. It is secret where the rules allow
-    that. A ranking has an answer for each of them. Else the question has `about_people.numbered` for their names.
+    that. A ranking has the name of each of them. Else the question has `about_people.numbered` for their names.
     """
     wording = question if people and not ranking else ""
     question = about_people.with_names(call.tx, call.group.id, wording) or question
@@ -131,7 +109,8 @@ def open_binding_poll(
             raise Refusal(Text("A ranking has room for {most}.", most=MOST_RANKED))
         is_own = terms.counting == Counting.SCOTTISH_STV or (places == 1 and terms.counting == Counting.IRV)
         counting = Counting(terms.counting) if is_own else Counting.SCHULZE
-        ask = replace(ask, options=tuple(ranking), method=Method.RANKED, rule=counting, seats=places)
+        options = tuple(_as_answers(ranking) if people else ranking)
+        ask = replace(ask, options=options, method=Method.RANKED, rule=counting, seats=places)
     ready = draft(call, ask, decides=True)
     rules = read_rules(ready.poll.rules)
     written = (f"{'+'.join(str(each + 1) for each in answers)}:{most}" for answers, most in limits)
@@ -163,7 +142,7 @@ def ask_for_names(
     return open_for(call, replace(ready, poll=poll))
 
 
-def as_answers(names: Sequence[str]) -> list[str]:
+def _as_answers(names: Sequence[str]) -> list[str]:
     """People choose their names. Where one could be taken for a number, a ranking or another name, all get a letter."""
     try:
         check_options(names, Form.RANKING)
@@ -236,41 +215,3 @@ def found_time(tx: Session, poll_key: str) -> FoundTime | None:
 def call_agreed(call: Call[Session], proposal: str, meeting: str, *, again: bool) -> Reply:
     """A call for consensus on what a meeting agreed on, by its short id: who was absent can object. Raises Refusal."""
     return calls.ask(call, CallForConsensus(question=proposal, again=again), agreed_in=meeting)
-
-
-def source_of(tx: Session, poll: Poll, term: str) -> str:
-    """Where the charter of the poll has a term from: "RFC 2026 section 6.5.4"; empty where it does not say."""
-    poll_charter = charters.of_poll(tx, poll.id)
-    return read_charter(poll_charter.rules).source(term, poll_charter.kind)
-
-
-# Rules, before there is a poll
-
-
-def canonical(ruled: Ruled) -> Ruled:
-    return MappingProxyType(Rules.from_json(ruled).to_json())
-
-
-def loosened(rules: Ruled, than: Ruled) -> tuple[str, ...]:
-    return tightening.loosened(Rules.from_json(rules), Rules.from_json(than))
-
-
-def can_be_secret(ruled: Ruled) -> bool:
-    rules = Rules.from_json(ruled)
-    return rules.method.traits.secrecy is not Secrecy.NEVER and not rules.cap
-
-
-def explain(ruled: Ruled) -> Words:
-    """What a poll by these rules needs to pass, besides a quorum."""
-    rules = Rules.from_json(ruled)
-    return words.sentences(*what_decides(rules), *abstaining(rules))
-
-
-def method_text(method: str) -> Words:
-    """A way of voting, as a charter names it."""
-    return words.METHODS[Method(method)]
-
-
-def threshold_text(threshold: str) -> Words:
-    """How much is enough, from what a charter says: "a majority"."""
-    return threshold_words(Threshold.parse(threshold))

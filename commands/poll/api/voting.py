@@ -8,7 +8,6 @@ from bot.text import Text, Words
 from commands.poll.asking.changes import put_off
 from commands.poll.comments import guests
 from commands.poll.details import rules_of
-from commands.poll.results.declaring import why_not_neutral
 from commands.poll.rules.ballots import choices
 from commands.poll.rules.methods import NO, OBJECT, Method
 from commands.poll.rules.options import own_answers
@@ -45,7 +44,6 @@ __all__ = [
     "read_mail",
     "return_own_place",
     "stop_objecting",
-    "why_not_neutral",
 ]
 
 

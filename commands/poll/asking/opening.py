@@ -222,7 +222,8 @@ def _add_parts(tx: Session, whole: Poll, told: Iterable[PartText]) -> None:
         }
         for each in told
     )
-    parts.add(tx, whole, own)
+    if whole.parts:
+        parts.add(tx, whole, own)
 
 
 def open_now(call: Call[Session], poll: Poll, roll: tuple[RollSize, ...], by: int | None) -> Poll:
