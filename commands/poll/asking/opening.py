@@ -342,7 +342,10 @@ def facts_of(tx: Session, poll: Poll) -> dict[str, Canonical]:
 
 def _roll_facts(tx: Session, poll: Poll) -> list[Canonical]:
     """The participants who can vote, by stakeholder group, and those of them who are away."""
-    found = rolls.participants(tx, poll.id)
+    found = {
+        (name, is_here): json.loads(f"[{numbers}]")
+        for name, is_here, numbers in rolls.participants(tx, poll.id)
+    }
     facts: list[Canonical] = []
     for size in roll_of(poll):
         here, away = (found.get((size.stakeholder, available), []) for available in (True, False))
