@@ -113,6 +113,8 @@ def _address(*schemes: str) -> Callable[[object], str]:
             fits = parts.scheme in schemes and bool(parts.hostname) and parts.port != 0
         except ValueError:
             fits = False
+        if not fits and "@" in url and url.partition("://")[0] in schemes:
+            raise ValueError("check host and port. In a password, write %23 for #, %2F for / and %3F for ?")
         if not fits:
             raise ValueError(
                 f"write an address that begins with {' or '.join(f'{one}://' for one in schemes)}"

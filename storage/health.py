@@ -16,7 +16,7 @@ from bot.addresses import ChannelRef
 from bot.people import Stage
 from bot.ports import Finding
 from bot.record import chain
-from storage import copies
+from storage import copies, vault
 from storage.copies import last_moment
 from storage.database import Database, as_trouble, head_version
 from storage.db.base import metadata
@@ -77,6 +77,20 @@ def coordinators(database: Database) -> list[tuple[str, int]]:
     number = sa.select(sa.func.count()).select_from(SEAT).where(SEAT.c.group_id == GROUP.c.id, COORDINATES)
     groups = sa.select(GROUP.c.name, number.scalar_subquery()).where(_MEETS).order_by(GROUP.c.name)
     return [(name, count) for name, count in _read(database, groups)]
+
+
+def secret_key(database: Database, secret: str | None) -> Iterator[Finding]:
+    """Whether CONVENOR_SECRET_KEY opens all that is kept encrypted. Nothing while there is no such thing."""
+    encrypted = sa.select(vault.VAULT.c.value).where(~vault.VAULT.c.space.startswith(vault.PLAIN))
+    values = [value for (value,) in _read(database, encrypted)]
+    if unread := vault.count_unreadable(values, secret):
+        yield Finding(
+            "secret key",
+            f"{unread:,} of {len(values):,} stored addresses and tokens cannot be read with it",
+            "Put the earlier CONVENOR_SECRET_KEY back, from your copy of the file .env.",
+        )
+    elif values:
+        yield Finding("secret key", "it opens all stored addresses and tokens")
 
 
 def _read(database: Database, query: sa.Executable) -> Sequence[Sequence[Any]]:

@@ -88,6 +88,30 @@ def forget_ended(tx: Transaction, at: datetime) -> None:
     _forget_until(tx, f"{ENDING}{at:%Y%m%d}")
 
 
+def count_unreadable(values: Sequence[str], secret: str | None) -> int:
+    """How many of these encrypted values were not written with this CONVENOR_SECRET_KEY."""
+    if secret is None:
+        return len(values)
+    from cryptography.fernet import InvalidToken
+
+    cipher, unread = _cipher_of(secret), 0
+    for value in values:
+        try:
+            cipher.decrypt(value.encode())
+        except InvalidToken:
+            unread += 1
+    return unread
+
+
+def _cipher_of(secret: str) -> Fernet:
+    from cryptography.fernet import Fernet
+    from cryptography.hazmat.primitives.hashes import SHA256
+    from cryptography.hazmat.primitives.kdf.hkdf import HKDF
+
+    derived = HKDF(SHA256(), 32, None, b"convenor vault").derive(secret.encode())
+    return Fernet(base64.urlsafe_b64encode(derived))
+
+
 class StoredVault:
     """The vault of one database (bot.ports.Vault). `secret` is CONVENOR_SECRET_KEY."""
 
@@ -183,10 +207,5 @@ class StoredVault:
                 " random text, and keep a copy of it apart from the database."
             )
         if self._cipher is None:
-            from cryptography.fernet import Fernet
-            from cryptography.hazmat.primitives.hashes import SHA256
-            from cryptography.hazmat.primitives.kdf.hkdf import HKDF
-
-            derived = HKDF(SHA256(), 32, None, b"convenor vault").derive(self._secret.encode())
-            self._cipher = Fernet(base64.urlsafe_b64encode(derived))
+            self._cipher = _cipher_of(self._secret)
         return self._cipher

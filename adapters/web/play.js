@@ -29,9 +29,10 @@ function show(html) {
   if (ends) document.getElementById('tour').scrollIntoView({ block: 'nearest' });
   else if (first) first.scrollIntoView({ block: 'start' });
   else if (added && !isOther) added.scrollIntoView({ block: 'nearest' });
-  // Whoever pressed a button that was swapped stands on the new one.
+  // Whoever pressed a button that was swapped stands on the new one. What was just brought into sight stays there.
   if (!active.isConnected && active.name)
-    [...document.getElementsByName(active.name)].find(one => one.type === active.type && one.value === active.value)?.focus();
+    [...document.getElementsByName(active.name)].find(one => one.type === active.type && one.value === active.value)
+      ?.focus({ preventScroll: true });
 }
 
 let last = Promise.resolve(); // One request after the other: what was asked for last is shown last.

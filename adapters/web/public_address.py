@@ -47,14 +47,18 @@ def is_local(url: str) -> bool:
         return "." not in host or host.endswith(_LOCAL_ENDINGS)
 
 
+def is_loopback(url: str) -> bool:
+    """Whether what is sent there stays on this machine."""
+    return urlsplit(url).hostname in ("127.0.0.1", "localhost", "::1")
+
+
 def is_trial(settings: Settings) -> bool:
     """Whether somebody tries Convenor out: they chose a local address, and a program here catches all e-mail. Real mail
     servers listen on the usual ports."""
     if settings.web_url is None or settings.smtp_url is None:
         return False
     server = settings.smtp_url.get_secret_value()
-    catches = urlsplit(server).hostname in ("127.0.0.1", "localhost", "::1")
-    return catches and urlsplit(server).port not in _MAIL_PORTS and is_local(settings.web_url)
+    return is_loopback(server) and urlsplit(server).port not in _MAIL_PORTS and is_local(settings.web_url)
 
 
 class PublicAddress:
@@ -131,9 +135,8 @@ class PublicAddress:
         if wrong is not None and wrong.about == "network":
             with suppress(ClientError, TimeoutError, OSError):
                 if await _read(own_url) == f"{self._mark} {_KNOWN}":
-                    return Finding(
-                        "address", f"{url} has worked from outside. Now {wrong.found}: try it on a phone"
-                    )
+                    found = f"it has worked from outside, but {wrong.found}. Try it on a phone"
+                    return Finding("address", found, unsure=True)
         if wrong is not None:
             return Finding("address", wrong.found, wrong.mend)
         if self._links.url.startswith("http:"):

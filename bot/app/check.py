@@ -81,7 +81,8 @@ def report(findings: Iterable[Finding]) -> Iterator[tuple[str, bool]]:
         alike[finding.mend or finding.found, not finding.mend] += 1
         if alike[finding.mend or finding.found, not finding.mend] > SHOWN:
             continue
-        line = f"{'wrong' if finding.mend else 'ok':5}  {finding.about}: {finding.found}"
+        state = "wrong" if finding.mend else "look" if finding.unsure else "ok"
+        line = f"{state:5}  {finding.about}: {finding.found}"
         yield (f"{line}\n       {finding.mend}" if finding.mend else line), not finding.mend
     for (text, well), count in alike.items():
         if count > SHOWN:

@@ -48,6 +48,7 @@ def _facts(
 ) -> Mapping[str, str]:
     """By the first cell of their row in the guide."""
     wrong = [f"{each.about}: {each.found}. {each.mend}" for each in findings if each.mend]
+    unsure = [f"{each.about}: {each.found}" for each in findings if each.unsure]
     coordinators = health.coordinators(database)
     alone = [name for name, number in coordinators if number < 2]
     return {
@@ -66,6 +67,7 @@ def _facts(
         "Groups": f"{len(coordinators):,}",
         "Groups that need a second coordinator": "\n".join(alone) or "None.",
         "What is wrong now": "\n".join(wrong) or "Nothing.",
+        "What a person has to look at": "\n".join(unsure) or "Nothing.",
     }
 
 

@@ -149,7 +149,7 @@ class Visitor:
 
     async def presses(self, label: str, on: Page, /, **more: str) -> Page:
         """A button, or a link."""
-        if link := re.search(rf'<a (?:class="go" )?href="([^"]+)"[^>]*>{re.escape(label)}</a>', on.text):
+        if link := re.search(rf'<a (?:class="(?:go|me)" )?href="([^"]+)"[^>]*>{re.escape(label)}</a>', on.text):
             return await self.reads(unescape(link[1]))
         action, sent = on.sends(label, **more)
         return await self.sends(action, sent)
@@ -205,7 +205,7 @@ async def opened(url: str, all_letters: bool = True, /, **settings: str) -> Asyn
     given = {
         "CONVENOR_WEB_URL": f"http://127.0.0.1:{port}", "CONVENOR_SECRET_KEY": SECRET,
         "CONVENOR_SMTP_URL": f"smtp://127.0.0.1:{mail_port}", "CONVENOR_MAIL_FROM": "Convenor <bot@example.org>",
-        **settings,
+        "CONVENOR_WEB_PORT": str(port), **settings,
     }  # fmt: skip
     given = {name: value for name, value in given.items() if value}
     made: list[WebPlatform[Session]] = []

@@ -52,6 +52,7 @@ async def test_each_way_in_the_guide_of_tasks_is_there(site: Site) -> None:
         await site.world.passes(hours=49 if "Call for comments" in way else 0)  # The page is public by then.
         reader = six.browsers["Ben"] if "Leave group" in way else ana
         page = await reader.reads("/coastal-data-wg")
-        for label in re.findall(r"\*\*(.+?)\*\*", way.replace("the name of the person", "**Ben**")):
+        named = way.replace("the name of the person", "**Ben**").replace("your own name", "**Ana**")
+        for label in re.findall(r"\*\*(.+?)\*\*", named):
             page = await reader.presses(label, page)
             assert page.status == 200, (way, page.said)

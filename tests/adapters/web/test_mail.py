@@ -12,6 +12,7 @@ from icalendar import Calendar
 from adapters.web.platform import WebPlatform
 from bot.addresses import ChannelRef
 from bot.refusals import GatewayError
+from bot.app import check
 from bot.settings import Settings
 from bot.system import VirtualClock
 from storage.session import Session
@@ -27,9 +28,15 @@ def platform(**given: str) -> WebPlatform[Session]:
 
 async def test_check_says_what_is_missing_and_what_the_dns_needs(site: Site) -> None:
     told = {each.about: each for each in await site.platform.check(())}
-    assert "smtps://" in told["e-mail"].mend, "nobody should read along"
-    assert "example.org has a TXT record v=spf1 that names 127.0.0.1" in told["SPF"].found
-    assert "127.0.0.1 signs for example.org" in told["DKIM"].found
+    assert not told["e-mail"].mend, "nobody can read along on this machine"
+    assert list(check.report([told["spam filters"]])) == [
+        ("look   spam filters: ask your e-mail provider whether SPF and DKIM are set for example.org", True)
+    ]
+    elsewhere = f"smtp://127.1:{site.letters.port}"  # This machine, spelled like another one.
+    afar = platform(CONVENOR_SMTP_URL=elsewhere, CONVENOR_MAIL_FROM="bot@example.org")
+    assert "smtps://" in (await afar.check(()))[0].mend, "nobody should read along"
+    with pytest.raises(ValueError, match="%23 for #"):
+        platform(CONVENOR_SMTP_URL="smtps://bot:pass#word@mail.example.org")
 
     (none,) = await platform().check(())
     assert not none.mend, "nobody needs e-mail"

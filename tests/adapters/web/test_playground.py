@@ -147,9 +147,10 @@ async def test_the_tour_on_a_phone_ends_with_the_recipe(playground: str, browser
         await answer.locator("button.go").click()
         await expect(page.locator("#public")).to_contain_text("Begin with those that have a clinic.")
 
-        await page.get_by_role("button", name="+1 day").click()
-        await expect(step).to_contain_text("Become Amina.")
+        await expect(step).to_have_text("Become Amina. Move on by a day: did P-2 pass?")
         await page.get_by_role("radio", name="Amina").check()
+        await page.get_by_role("button", name="+1 day").click()
+        await expect(page.locator("article.new", has_text="Passed").first).to_be_in_viewport()
         await page.locator("#line").fill('/poll "Shall we meet in May?" friday')
         await page.keyboard.press("Enter")
         await expect(page.get_by_role("link", name="Set up a server")).to_be_in_viewport()

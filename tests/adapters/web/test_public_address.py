@@ -75,6 +75,15 @@ async def test_a_visitor_from_outside_proves_the_address(story_url: str) -> None
         assert link_in(site.letters.take()[0]).startswith(f"{OUTSIDE}/in/")
 
 
+async def test_check_does_not_call_a_silent_proxy_well(story_url: str) -> None:
+    silent = f"https://127.1:{free_port()}"  # This machine, spelled like a name.
+    async with opened(story_url, CONVENOR_WEB_URL=silent) as site:
+        site.platform.links.unreachable = None
+        (told,) = (each for each in await site.platform.check(()) if each.about == "address")
+        assert told.unsure
+        assert "does not answer this machine" in told.found
+
+
 async def test_invitations_on_their_way_wait_while_the_address_is_in_doubt(site: Site) -> None:
     ana = await begun(site)
     await ana.says("/member import Kaja <kaja@example.org>")
@@ -93,6 +102,15 @@ async def test_the_button_of_the_test_e_mail_starts_the_first_group(site: Site) 
     assert not (await site.platform.send_test("ana@example.org")).mend
     (letter,) = site.letters.take()
     assert "First question" in (await site.visitor().reads(link_in(letter))).said
+
+
+async def test_check_tells_a_secret_key_that_was_replaced(tmp_path: Path) -> None:
+    async with opened(f"sqlite:///{tmp_path / 'convenor.db'}") as site:
+        ana = await begun(site)
+        await ana.says("/member import Kaja <kaja@example.org>")
+        await ana.presses("Send invitations")
+    for key, state in ((SECRET, "ok   "), ("n" * 32, "wrong"), ("", "wrong")):
+        assert f"{state}  secret key: " in convenor("check", folder=tmp_path, CONVENOR_SECRET_KEY=key).stdout
 
 
 def test_check_fills_in_the_page_for_the_next_operator(tmp_path: Path) -> None:
