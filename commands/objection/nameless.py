@@ -12,7 +12,7 @@ from bot.text import Text, Words
 from bot.text.writer import PlainMarkup, write
 from commands.objection.commands import LIVE, Accept, Keep, Kind, Raise, Shown, Withdraw
 from commands.objection.parts import part_named
-from commands.poll.api import results
+from commands.poll.api.results import declaring
 from storage import news
 from storage.groups import people, seats
 from storage.polls import objections, rolls
@@ -35,12 +35,8 @@ def ways(call: Call[Session], poll: Poll) -> tuple[Suggestion, ...]:
 
 def _region(call: Call[Session], poll: Poll) -> str:
     """Of the caller, where enough others from there could have objected."""
-    voters = {number for _, number in rolls.participants(call.tx, poll.part_of or poll.id)}
-    everybody = [seat for seat in seats.sitting(call.tx, call.group.id) if seat.number in voters]
-    own = next(
-        (seat.region for seat in everybody if call.seat_or_none and seat.number == call.seat.number), ""
-    )
-    return own if own and sum(seat.region == own for seat in everybody) >= FEW else ""
+    seat = call.seat_or_none
+    return (rolls.shared_region(call.tx, poll.id, seat.number, FEW) if seat else None) or ""
 
 
 def _from(region: str) -> Words:
@@ -111,4 +107,4 @@ def must_not_be_named(call: Call[Session], poll: Poll, participant: int) -> None
 
 def _can_be_nameless(poll: Poll) -> bool:
     """Whether people may object without their name. Where somebody declares the outcome, they have to talk to them."""
-    return poll.visibility != "secret" and not results.leaves_outcome(poll)
+    return poll.visibility != "secret" and not declaring.leaves_outcome(poll)
