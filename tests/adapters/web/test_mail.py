@@ -11,8 +11,8 @@ from icalendar import Calendar
 
 from adapters.web.platform import WebPlatform
 from bot.addresses import ChannelRef
-from bot.refusals import GatewayError
 from bot.app import check
+from bot.refusals import GatewayError
 from bot.settings import Settings
 from bot.system import VirtualClock
 from storage.session import Session
