@@ -149,7 +149,9 @@ class Visitor:
 
     async def presses(self, label: str, on: Page, /, **more: str) -> Page:
         """A button, or a link."""
-        if link := re.search(rf'<a (?:class="(?:go|me)" )?href="([^"]+)"[^>]*>{re.escape(label)}</a>', on.text):
+        if link := re.search(
+            rf'<a (?:class="(?:go|me)" )?href="([^"]+)"[^>]*>{re.escape(label)}</a>', on.text
+        ):
             return await self.reads(unescape(link[1]))
         action, sent = on.sends(label, **more)
         return await self.sends(action, sent)
