@@ -24,7 +24,7 @@ from commands.poll.asking.opening import must_be_new, open_for, rules_of_calls
 from commands.poll.asking.validate import draft
 from commands.poll.commands import Call as CallForConsensus
 from commands.poll.commands import Open
-from commands.poll.details import details_of
+from commands.poll.details import seats_of
 from commands.poll.managing import must_be_open
 from commands.poll.results.outcome import outcome_of
 from commands.poll.rules.methods import Form, Method
@@ -170,7 +170,8 @@ def call_for(call: Call[Session], proposal: str, lasts: timedelta, *, purpose: s
     ready = draft(call, Open(question=proposal, method=rules_of_calls(call).method, closes=closes))
     rules = json.dumps(replace(read_rules(ready.poll.rules), declared=False).to_json())
     poll = ready.poll.model_copy(update={"purpose": purpose, "subject": subject, "rules": rules})
-    return Reply(card.posted(details_of(call.tx, open_for(call, replace(ready, poll=poll)), call.group)))
+    poll = open_for(call, replace(ready, poll=poll))
+    return Reply(card.posted(poll, seats_of(poll)))
 
 
 @frozen
@@ -194,7 +195,7 @@ def find_time(call: Call[Session], question: str, times: Sequence[date]) -> tupl
     ready = draft(call, Open(question=question, options=options, method=Method.AVAILABILITY))
     must_be_new(call.tx, ready.poll, again=False)
     poll = open_for(call, ready)
-    return poll.key, Reply(card.posted(details_of(call.tx, poll, call.group)))
+    return poll.key, Reply(card.posted(poll, seats_of(poll)))
 
 
 def found_time(tx: Session, poll_key: str) -> FoundTime | None:

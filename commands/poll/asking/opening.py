@@ -28,7 +28,7 @@ from commands.poll.asking.repeating import begin, next_times, resumed
 from commands.poll.asking.validate import Draft, draft
 from commands.poll.commands import CameLate, Expire, Open, Start, Tell
 from commands.poll.comments import everybody
-from commands.poll.details import MOST_OPEN, details_of, roll_as_json, roll_of, rules_of
+from commands.poll.details import MOST_OPEN, roll_as_json, roll_of, rules_of, seats_of
 from commands.poll.managing import add_entry
 from commands.poll.rules.methods import Method
 from commands.poll.rules.part_lists import PartText
@@ -46,7 +46,6 @@ from storage.db.normalize import folded
 from storage.groups import groups, marks, people
 from storage.polls import (
     about_people,
-    alternates,
     charters,
     looks,
     parts,
@@ -90,14 +89,13 @@ def open_poll(call: Call[Session], command: Open, **more: int | str) -> Reply:
         add_entry(call, poll, "poll.scheduled", call.seat.number, facts_of(tx, poll))
     else:
         poll = open_now(call, poll, ready.roll, call.seat.number)
-    details = details_of(tx, poll, group)
     if poll.asks_everybody:
         posted = everybody_views.posted(poll)
-    elif details.rules.few:
+    elif rules_of(poll).few:
         reason = translate(MORE_DAYS.source, group.language)
-        posted = card.posted(details, enough_from(tx, poll, poll.opens_at), reason)
+        posted = card.posted(poll, seats_of(poll), enough_from(tx, poll, poll.opens_at), reason)
     else:
-        posted = card.posted(details, again=series.rhythm.words() if series else None)
+        posted = card.posted(poll, seats_of(poll), again=series.rhythm.words() if series else None)
     is_proposal = series is None and poll.method != Method.AVAILABILITY
     for question in call.emit(ProposalPosted(poll.id)) if is_proposal else ():
         posted += Paragraph(question), Buttons((button(poll, Text("Answer"), "words answer"),))
@@ -238,7 +236,7 @@ def open_now(call: Call[Session], poll: Poll, roll: tuple[RollSize, ...], by: in
     polls.change(tx, poll.id, rules=json.dumps(rules.to_json()), **values)
     if roll:
         rolls.freeze(tx, poll.id, group_id, at, closes_at, awaits_invited(at, closes_at))
-        add_substitutes(call, poll, roll)
+    substitutes = add_substitutes(call, poll, roll)
     if poll.visibility == Visibility.SECRET:
         secret_ballots.keep_secret(tx, poll.id, call.key())
     add_closing_timers(call, poll, closes_at)
@@ -257,9 +255,10 @@ def open_now(call: Call[Session], poll: Poll, roll: tuple[RollSize, ...], by: in
     now = polls.by_key(tx, group_id, poll.key)
     assert now is not None, "a poll that was just written"
     members: dict[str, Canonical] = {"roll": _roll_facts(tx, now)}
-    if substitutes := alternates.substitutes(tx, poll.id):
+    if substitutes:
         members["substitutes"] = [
-            {"participant": each.number, "for": each.stands_for} for each in substitutes
+            {"participant": each.number, "for": each.stands_for}
+            for each in sorted(substitutes, key=lambda each: each.number)
         ]
     add_entry(call, now, "poll.opened", by, facts_of(tx, now), members=members)
     return now

@@ -11,8 +11,7 @@ from typing import Final
 from bot.boundary import Reply
 from bot.feature import Call
 from commands.poll.commands import Check
-from commands.poll.details import roll_as_json, roll_of, rules_of
-from commands.poll.rules.terms import roll_total
+from commands.poll.details import roll_as_json, roll_of, rules_of, seats_of
 from commands.poll.values import State
 from commands.poll.voting.turnout import asked_at, with_time
 from storage import outbox
@@ -26,7 +25,7 @@ VOTES_AT_ONCE: Final = 10_000
 
 def parts_at_once(whole: Poll) -> int:
     """How many of its parts can be counted in one transaction."""
-    return max(1, VOTES_AT_ONCE // max(1, roll_total(roll_of(whole)).seats))
+    return max(1, VOTES_AT_ONCE // max(1, seats_of(whole)))
 
 
 def is_large(poll: Poll) -> bool:

@@ -23,7 +23,7 @@ def write(result: Result) -> str:
 @lru_cache(maxsize=256)  # A digest reads each result several times.
 def read(text: str) -> Result:
     """The result that `write` wrote, exactly as it was."""
-    data = _tuples(json.loads(text))
+    data = json.loads(text, object_hook=_with_tuples)
     verdict = data["verdict"]
     verdict.pop("parts", None)  # Older results have it.
     return Result(
@@ -39,11 +39,13 @@ def read(text: str) -> Result:
     )
 
 
-def _tuples(value: Any) -> Any:
+def _with_tuples(values: dict[str, Any]) -> dict[str, Any]:
     """Lists as the tuples that they were."""
-    if isinstance(value, dict):
-        return {name: _tuples(each) for name, each in value.items()}
-    return tuple(map(_tuples, value)) if isinstance(value, list) else value
+    return {name: _tuple(each) if isinstance(each, list) else each for name, each in values.items()}
+
+
+def _tuple(values: list[Any]) -> tuple[Any, ...]:
+    return tuple(_tuple(each) if isinstance(each, list) else each for each in values)
 
 
 def outcome(result: Result) -> dict[str, Canonical]:

@@ -28,7 +28,7 @@ from storage import news
 from storage.groups import groups, links, marks, seats
 from storage.person import erased_accounts
 from storage.polls import alternates, ballots, objections, parts, polls, rolls, secret_ballots, speakers
-from storage.polls.alternates import OffReason, ReplacedMember
+from storage.polls.alternates import OffReason, ReplacedMember, StandIn
 from storage.polls.polls import Poll
 from storage.session import Session
 
@@ -46,9 +46,11 @@ def roll_now(tx: Session, group_id: int, opens_at: datetime, closes_at: datetime
     return with_unmet((*ordered, *sizes.values()), marks.unmet(tx, group_id))
 
 
-def add_substitutes(call: Call[Session], poll: Poll, roll: tuple[RollSize, ...]) -> None:
+def add_substitutes(call: Call[Session], poll: Poll, roll: tuple[RollSize, ...]) -> list[StandIn]:
     """When a poll opens, substitutes take the places of members who are away until it closes. `roll`: its sizes without
     them."""
+    if all(size.available == size.seats for size in roll):
+        return []
     substitutes = alternates.for_absent_members(call.tx, poll.id, call.at, poll.closes_at)
     for stand_in in substitutes:
         alternates.take_off(call.tx, poll.id, stand_in.for_seat_id, OffReason.AWAY)
@@ -57,6 +59,7 @@ def add_substitutes(call: Call[Session], poll: Poll, roll: tuple[RollSize, ...])
         roll = with_substitute(roll, stand_in.stakeholder, available=False)
     if substitutes:
         polls.change(call.tx, poll.id, roll=roll_as_json(roll))
+    return substitutes
 
 
 def members_changed(call: Call[Session], event: MembersChanged) -> Words | None:
