@@ -16,6 +16,7 @@ from contextlib import suppress
 from dataclasses import replace
 from typing import Final
 
+from bot import wishes
 from bot.blocks import Block, Button, Buttons, Paragraph, Style
 from bot.boundary import Reply, Suggestion
 from bot.commands import Choice, Record, Wording
@@ -39,7 +40,6 @@ from bot.rights import check_rights
 from bot.text import At, Bold, Text, Words, verbatim
 from bot.text.phrases import labelled, lines
 from bot.text.vocabulary import pattern, spelt_out
-from bot.text.writer import PlainMarkup, write
 
 
 def _any_of(words: str) -> str:
@@ -224,13 +224,7 @@ def _things_meant(call: Call[T], ready: PreparedCommand[T], *, is_doubted: bool)
     if not (is_any or is_small or (is_doubted and re.search(r"\d", text))):
         return ()
     things = next_things(call, kind)
-    own = {*re.findall(_TELLING, spelt_out(text))}
-
-    def is_named(thing: Suggestion) -> bool:
-        label = spelt_out(write(thing.label, call.reader, PlainMarkup())).partition(" (")[0]
-        return thing.value.casefold() in text.casefold().split() or bool(own & {*re.findall(_TELLING, label)})
-
-    return [*filter(is_named, things)] or (things if is_any else ())
+    return wishes.named(call, things, text) or (things if is_any else ())
 
 
 def _is_for_us(call: Call[T], ready: PreparedCommand[T], text: str, *, is_doubted: bool) -> bool:
@@ -324,5 +318,5 @@ def with_buttons(call: Call[T], kind: str, things: Sequence[Suggestion]) -> Sequ
         thing = ((kind, key),) if path.endswith("show") else ()
         with suppress(Refusal):
             shown = press_button(call, Button(handler.command.about, path, thing))
-            return Paragraph(Text("Or is it about this?")), *shown.blocks
+            return Paragraph(Text("Or is it about this?")), *wishes.blocks(call, kind, things), *shown.blocks
     return ()

@@ -3,65 +3,100 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from collections.abc import Callable, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import replace
 from typing import Final
 
+from bot import wishes
 from bot.addresses import AccountRef
 from bot.blocks import Block, Button, Buttons, Paragraph
-from bot.boundary import Answer, Door, Reply
+from bot.boundary import Answer, Door, Reply, Request
 from bot.feature import Call
 from bot.guesses import next_things, with_buttons
 from bot.offers import EDIT, YES
 from bot.parse import drafts
 from bot.parse.argument_parser import place_words
+from bot.parse.command_finder import FoundCommand
 from bot.parse.command_names import is_record
-from bot.parse.spec import spec_of
+from bot.parse.spec import Spec, spec_of
 from bot.parse.tokenizer import LETTERED, split_words
 from bot.parse.word_kinds import bare, joined, looks_like_name, moves, takes_people, takes_text, takes_time
 from bot.ports import T
 from bot.ready import PreparedCommand
-from bot.refusals import NotUnderstood, Refusal, Why, WindowNeeded, use_a_button
+from bot.refusals import NearlyKnown, NotUnderstood, Refusal, Why, WindowNeeded, use_a_button
 from bot.text import Text
 
+_LINE: Final = "typed line"
+"""In a draft. No parameter has this name."""
 _FEW: Final = 2
 """Words that are no sentence yet."""
 
 
-def can_be_edited(reply: Reply, ready: PreparedCommand[T]) -> bool:
-    """Whether a person typed something that is worth keeping, or can choose what they meant."""
-    is_typed = isinstance(ready.request.who, AccountRef) and ready.request.door is not Door.PRESS
-    return is_typed and bool(reply.faults) and bool(ready.given or reply.faults[0].answers)
+def lines_meant(refusal: Refusal, request: Request, find: Callable[[str], FoundCommand]) -> Mapping[str, Spec]:
+    """The lines of "Do you mean …?" that can wait in a draft. A vote cannot: it may be secret."""
+    found: dict[str, Spec] = {}
+    for line in refusal.lines if isinstance(refusal, NearlyKnown) else ():
+        with suppress(Refusal):
+            spec = find(line).spec
+            if isinstance(request.who, AccountRef) and not drafts.secrets_of(spec):
+                found[line] = spec
+    return found
 
 
-def with_edit_buttons(call: Call[T], reply: Reply, ready: PreparedCommand[T]) -> Reply:
-    """Adds a button for each value that may be meant, or **Edit**. Each has a draft of what was typed."""
-    fault, spec, buttons = reply.faults[0], ready.spec, []
-    for label, value in fault.answers if len(reply.faults) == 1 else ():
-        given = {**ready.given, fault.field: value} if fault.field else ready.given
-        values = (("draft", drafts.keep(call, spec, given)), *drafts.secret_values(spec, given))
-        buttons.append(Button(label, YES, values))
-    if not buttons or fault.edits:
-        buttons.append(Button(Text("Edit"), EDIT, (("draft", drafts.keep(call, spec, ready.given)),)))
-    reply = with_typed(call, reply, ready.given["text"]) if ready.given.get("text") else reply
-    return replace(
-        reply, blocks=(*reply.blocks, Buttons(tuple(buttons)), *_what_is_there(call, reply, ready))
+def with_lines(call: Call[T], reply: Reply, lines: Mapping[str, Spec]) -> Reply:
+    """Adds a button for each line. To press it is to type it, with all questions that this would bring."""
+    meant = (
+        wishes.offer(call, spec.command.title or spec.command.about, spec, {_LINE: line})
+        for line, spec in lines.items()
     )
+    return replace(reply, blocks=(reply.blocks[0], Buttons(tuple(meant)), *reply.blocks[1:]))
+
+
+def as_line(request: Request) -> Request:
+    """The request of such a button as a typed one. Others stay as they are."""
+    line = request.given.get(_LINE)
+    return replace(request, door=Door.LINE, line=line, path="", given={}, draft="") if line else request
+
+
+def can_lead_on(reply: Reply, ready: PreparedCommand[T]) -> bool:
+    """Whether a person typed something that is worth keeping, or may have meant something else."""
+    is_typed = isinstance(ready.request.who, AccountRef) and ready.request.door is not Door.PRESS
+    if reply.faults:
+        return is_typed and bool(ready.given or reply.faults[0].answers)
+    return is_typed and bool(ready.loose_texts)  # `poll take us off the letter`, of somebody who may not ask.
+
+
+def with_ways_on(call: Call[T], reply: Reply, ready: PreparedCommand[T]) -> Reply:
+    """Adds a button for each value that may be meant, or **Edit**. Each has a draft of what was typed."""
+    spec, buttons = ready.spec, []
+    for fault in reply.faults[:1]:
+        for label, value in fault.answers if len(reply.faults) == 1 else ():
+            given = {**ready.given, fault.field: value} if fault.field else ready.given
+            values = (("draft", drafts.keep(call, spec, given)), *drafts.secret_values(spec, given))
+            buttons.append(Button(label, YES, values))
+        if not buttons or fault.edits:
+            buttons.append(wishes.offer(call, Text("Edit"), spec, ready.given, EDIT))
+    reply = with_typed(call, reply, ready.given["text"]) if ready.given.get("text") else reply
+    own = (Buttons(tuple(buttons)),) if buttons else ()
+    return replace(reply, blocks=(*reply.blocks, *own, *_what_is_there(call, reply, ready)))
 
 
 def _what_is_there(call: Call[T], reply: Reply, ready: PreparedCommand[T]) -> Sequence[Block]:
     """Where words fit nothing and we have no idea, the thing that they may be about: `rota show the list`."""
     spec, words = ready.spec, ready.words
     kind = spec.command.makes or spec.path.partition(" ")[0]
-    is_begun = spec.command.makes or ready.request.line.lstrip("/ ").lower().startswith(f"{kind} ")
+    is_begun = spec.command.makes or spec.command.short or f"{kind} " in ready.request.line.lower()
     if not (is_begun and words and kind in call.registry.records and call.seat_or_none):
         return ()
-    unfit = "".join(ready.given.get(each.field, "") for each in reply.faults)
-    has_idea = any(each.answers for each in reply.faults) or re.search(r"\d", unfit)
-    if has_idea or (spec.command.makes and any(word.quoted and not word.name for word in words)):
+    if spec.command.makes and any(word.quoted and not word.name for word in words):
         return ()
+    if any(each.answers for each in reply.faults):
+        return ()
+    unfit = "".join(ready.given.get(each.field, "") for each in reply.faults)
     things = next_things(call, kind)
-    return with_buttons(call, kind, [each for each in things if each.value in ready.given.values()] or things)
+    things = [each for each in things if each.value in ready.given.values()] or things
+    return () if re.search(r"\d", unfit) and not wishes.likely(call, kind) else with_buttons(call, kind, things)
 
 
 def misread(refusal: Refusal, ready: PreparedCommand[T]) -> NotUnderstood | None:
@@ -139,3 +174,11 @@ def with_thing(unknown: NotUnderstood, shown: Answer) -> Reply | None:
     if unknown.why is Why.NOT_ALLOWED:
         text, why = Text("{why}", why=unknown.text), unknown.why
     return Reply((Paragraph(text), *shown.blocks), why, reader=shown.reader)
+
+
+def with_wishes(call: Call[T], reply: Reply, unknown: NotUnderstood) -> Reply:
+    """Between the first sentence and the thing, what the line may wish for."""
+    said, *thing = with_typed(call, reply, unknown.typed).blocks
+    is_there = unknown.noun in call.registry.records and call.seat_or_none
+    things = next_things(call, unknown.noun) if is_there else ()
+    return replace(reply, blocks=(said, *wishes.blocks(call, unknown.noun, things), *thing))

@@ -1,0 +1,176 @@
+"""What a line may wish for, where it has no form that we know: `remind move the printer one to thursday 3pm`.
+
+Order and grammar do not count here. A command is likely if one of its verbs stands anywhere in the line, or a value that
+it needs: a new date, a person. That is too weak to act on, so each wish is a button that says what it does.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
+from difflib import get_close_matches
+from functools import partial
+from typing import Final
+
+from bot.blocks import Block, Button, Buttons, button
+from bot.boundary import Suggestion
+from bot.commands import Person, Record
+from bot.feature import Call, Handler, passes
+from bot.offers import EDIT, YES
+from bot.parse import drafts
+from bot.parse.resolver import date_in
+from bot.parse.spec import Param, Spec, spec_of
+from bot.parse.synonyms import verbs_meant
+from bot.parse.word_kinds import LONGEST_DATE, MARKS, is_value, moves, takes_text
+from bot.ports import T
+from bot.refusals import Refusal
+from bot.rights import can_use
+from bot.text import Text, Words
+from bot.text.vocabulary import spelt_out
+from bot.text.writer import PlainMarkup, write
+
+_MOST_WORDS, _MOST_WISHES, _MOST_THINGS = 40, 4, 2
+_SIGNS: Final = f"{MARKS}.!?*#\"“”'"
+_SLIP: Final = 0.8
+"""How much a slip resembles a verb, from 0 to 1 (difflib)."""
+_NO_VERBS: Final = frozenset(("a", "to", "for", "until", "no", "ok", "take", "make", "set", "out", "back", "date"))
+"""They tell a command only right behind its noun."""
+_NO_NAMES: Final = frozenset(("this", "that", "with", "from", "have", "about", "open"))
+
+
+def offer(call: Call[T], label: Words, spec: Spec, given: Mapping[str, str], path: str = YES) -> Button:
+    """A button that performs a command with values as people type them. With `EDIT` it opens its window."""
+    return Button(label, path, (("draft", drafts.keep(call, spec, given)),))
+
+
+def typed_words(call: Call[T]) -> list[str]:
+    """The words of the line behind the name of its command."""
+    return re.sub(r"^\W*(?:wg\s+)?\S+|\w+=", " ", call.request.line).split()[:_MOST_WORDS]
+
+
+def named(call: Call[T], things: Sequence[Suggestion], text: str) -> list[Suggestion]:
+    """Those whose id stands in a text. Else those with which it shares the most words."""
+    said = spelt_out(text)
+    ids = {f"{letter}-{number}" for letter, number in re.findall(r"\b([a-z])-?(\d+)\b", said)}
+    if by_id := [each for each in things if each.value.casefold() in ids]:
+        return by_id
+    own = {*re.findall(r"\w{4,}", said)} - _NO_NAMES
+    labels = (spelt_out(write(each.label, call.reader, PlainMarkup())).partition(" (")[0] for each in things)
+    shared = [len(own & {*re.findall(r"\w{4,}", label)}) for label in labels]
+    return [each for each, count in zip(things, shared, strict=True) if 0 < count == max(shared)]
+
+
+def blocks(call: Call[T], noun: str, things: Sequence[Suggestion]) -> Iterator[Block]:
+    """All that the line may wish for, where it is about one of these `things`."""
+    if things and (buttons := likely(call, noun)):
+        yield Buttons(tuple(buttons))
+    if len(things) == 1:
+        lookup = call.registry.records[noun]
+        yield from lookup.advice(call, lookup.find(call, things[0].value, False))
+
+
+def likely(call: Call[T], noun: str) -> list[Button]:
+    """A button for each thing that the line may want to be done with a `noun` that is there, the likeliest first."""
+    words, found = typed_words(call), list[tuple[int, Words, Spec, Mapping[str, str]]]()
+    for path, handler in call.registry.commands.items():
+        spec = spec_of(handler.command)
+        if path.startswith(f"{noun} ") and spec.is_about_thing and not handler.command.reads:
+            with suppress(Refusal):
+                found += _wishes(call, handler, words) if can_use(call, spec) else ()
+    found.sort(key=lambda wish: -wish[0])
+    return [_button(call, *wish[1:]) for wish in found[:_MOST_WISHES]]
+
+
+def _wishes(
+    call: Call[T], handler: Handler[T], words: Sequence[str]
+) -> Iterator[tuple[int, Words, Spec, Mapping[str, str]]]:
+    """How likely it is, the words on its button, the command, and its values."""
+    spec = spec_of(handler.command)
+    thing, verb = spec.positional[0], _verb_at(call, spec, words)
+    variants: list[dict[str, str]] = [{}]
+    for param in spec.params:
+        values = _new_date(param, words) if moves(param) else _people(call, param, words)
+        if values and (param.required or verb is not None) and not variants[0]:
+            variants = [{param.name: value} for value in values]
+    if verb is None and not variants[0]:
+        return
+    text = " ".join(words[0 if verb is None else verb + 1 :]).strip(MARKS)
+    texts = {each.name: text for each in spec.params_that(takes_text) if each.name in ("text", "reason")}
+    title = handler.command.title or handler.command.about
+    for each in _things(call, handler, thing, has_date=any(map(moves, spec.params))):
+        for values in variants:
+            label = Text("{title}: {things}", title=title, things=each.label)
+            if values:
+                said = " ".join((each.value, "→", *values.values()))
+                label = Text("{title}: {things}", title=title, things=said)
+            needed = {name: text for name in texts if spec.by_name[name].required and text}
+            yield 2 * (verb is not None) + len(values), label, spec, {thing.name: each.value, **values, **needed}
+
+
+def _verb_at(call: Call[T], spec: Spec, words: Sequence[str]) -> int | None:
+    """The place of the first word that may mean this command, also with an ending or a slip."""
+    noun, command = spec.path.partition(" ")[0], spec.command
+    own = [path.split()[-1] for path in (spec.path, *command.also)]
+    phrases = [each for each in f"{command.said}, {command.cues}".split(", ") if each]
+    plain = [spelt_out(word.strip(_SIGNS)) for word in words]
+    for place, word in enumerate(plain):
+        stems = {word, word.removesuffix("s"), word.removesuffix("d"), re.sub("(?:ed|ing)$", "", word)}
+        is_verb = word not in _NO_VERBS and (
+            get_close_matches(word, own, 1, _SLIP)
+            or any(verbs_meant(noun, stem, (spec.path,)) for stem in stems)
+        )
+        rest = f"{' '.join(plain[place:])} "
+        if is_verb or any(rest.startswith(f"{each} ") for each in phrases if each not in _NO_VERBS):
+            return place
+    return None
+
+
+def _new_date(param: Param, words: Sequence[str]) -> list[str]:
+    """The longest phrase that is one. Of two, the later: `from friday to monday`."""
+    for length in range(min(len(words), LONGEST_DATE), 0, -1):
+        for start in range(len(words) - length, -1, -1):
+            phrase = re.sub(r"(?<=\d);(?=\d)", ":", " ".join(words[start : start + length]).strip(_SIGNS))
+            if not phrase.isdecimal() and is_value(param, phrase):
+                return [phrase]
+    return []
+
+
+def _people(call: Call[T], param: Param, words: Sequence[str]) -> list[str]:
+    """The other members whom the line names, also without an @."""
+    if not isinstance(param.kind, Person) or param.name != "who":
+        return []
+    names = dict.fromkeys(re.findall(r"<@[^\s>]+>|@?[^\W\d]{3,}", " ".join(words)))
+    found = list[str]()
+    for name in names:
+        rows = call.tx.find_named(call.group.id, name, call.request.known.mentions.get(name), member=True)
+        if len(rows) == 1 and rows[0].seat_id and rows[0].person_id != call.person.id:
+            found.append(rows[0].name)
+    is_for_nobody = param.kind.nobody and not found and date_in(call, " ".join(words))[0]
+    return ["nobody"] if is_for_nobody else found[-_MOST_THINGS:]
+
+
+def _things(call: Call[T], handler: Handler[T], param: Param, *, has_date: bool) -> Sequence[Suggestion]:
+    """Those that the line names, by words or by their day. Else the first that the command can be used on."""
+    assert isinstance(param.kind, Record)
+    suggest, guard = partial(call.registry.records[param.kind.kind].suggest, call), handler.guards.get(param.name)
+    text = " ".join(typed_words(call))
+    day = "" if has_date else date_in(call, text)[0]
+
+    def is_possible(thing: object) -> bool:
+        return guard is None or passes(guard, call, thing)
+
+    things = (day and suggest(day, is_possible)) or named(call, suggest("", is_possible), text)
+    return (things or suggest("", partial(handler.takes, call, param.name)))[:_MOST_THINGS]
+
+
+def _button(call: Call[T], label: Words, spec: Spec, given: Mapping[str, str]) -> Button:
+    """Without other values it is the button of the thing itself, which asks before what cannot be undone. A text is
+    only guessed, so its window opens."""
+    thing = spec.positional[0]
+    assert isinstance(thing.kind, Record)
+    if len(given) == 1:
+        key = call.registry.records[thing.kind.kind].find(call, given[thing.name], False).key
+        return button(label, spec.path, call.group.id, **{thing.name: key})
+    has_text = any(each.name in given for each in spec.params_that(takes_text))
+    return offer(call, label, spec, given, EDIT if has_text else YES)
