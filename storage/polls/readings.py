@@ -32,6 +32,7 @@ EVERYBODY: Final = ""
 _MOST_SHOWN: Final = 20
 """After so many more changes a button is outdated, though none of them has changed what it asks."""
 _as_json: Final = json.JSONEncoder(sort_keys=True, check_circular=False).encode
+_as_stored: Final = json.JSONEncoder(separators=(",", ":"), check_circular=False).encode
 
 
 def digest_of(*texts: object) -> str:
@@ -90,9 +91,7 @@ def read(stored: str) -> Readings:
 
 
 def write(readings: Readings) -> str:
-    return json.dumps(
-        {"current": readings.current, "older": readings.older, "shown": readings.shown}, separators=(",", ":")
-    )
+    return _as_stored({"current": readings.current, "older": readings.older, "shown": readings.shown})
 
 
 class Asked(Model):

@@ -80,7 +80,9 @@ class Bounds:
 
     def rules(self, method: Method) -> Rules | None:
         """What the charter asks of a poll by this method; None where it does not have the method."""
-        return Rules.from_json(self.terms.ruled(method.value)) if method in self.methods else None
+        if method.value not in self.terms.methods or lacks(ruled := self.terms.ruled(method.value)):
+            return None
+        return Rules.from_json(ruled)
 
     def source(self, name: str) -> Words:
         """Where the term comes from, in words."""

@@ -72,8 +72,9 @@ def _items(typed: str) -> Sequence[str]:
     """What may be a part: a row of a table, a paragraph, a line, or an item of a list in one line."""
     lines = [line.strip() for line in typed.strip().splitlines()]
     if len(lines) < 2:
-        read = read_list(typed)
-        return split_list(typed) if "|" in typed or read.also else read.items  # Bars keep their numbers.
+        if "|" in typed or (read := read_list(typed)).also:
+            return split_list(typed)  # Bars keep their numbers.
+        return read.items
     if all("\t" in line or line.startswith("|") for line in lines if line):
         return _rows([line for line in lines if not _RULE.fullmatch(line)])
     return re.split(r"\n\s*\n", "\n".join(lines)) if "" in lines else lines
