@@ -21,7 +21,7 @@ from storage import news, notices, record
 from storage.groups import seats, terms
 from storage.groups.seats import MemberSeat
 from storage.groups.terms import Position
-from storage.polls import about_people, consequences, elections
+from storage.polls import about_people, consequences, elections, rolls
 from storage.session import Session
 
 PURPOSE = "coordinator"
@@ -51,17 +51,13 @@ def ask(call: Call[Session], seat: MemberSeat, follower: MemberSeat) -> Reply:
     about_people.must_have_settled(tx, group.id, [seat.number], call.at)
     name, other = map(about_people.numbered, (follower.number, seat.number))
     text = Text("Shall {name} coordinate instead of {other}?", name=name, other=other)
-    voters = sum(
-        each.is_present and each.votes and each.role is not Role.OBSERVER
-        for each in seats.sitting(tx, group.id)
-    )
     poll = asking.open_binding_poll(
         call,
         write(text, group.reader, PlainMarkup()),
         purpose=PURPOSE,
         subject=subject,
         people=(follower.number, seat.number),
-        needs_half=voters <= LARGE,
+        needs_half=rolls.voters(tx, group.id).total() <= LARGE,
     )
     news.note(tx, seat.person_id, call.at, urgent=True)
     decide = Text(
