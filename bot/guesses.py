@@ -16,13 +16,12 @@ from contextlib import suppress
 from dataclasses import replace
 from typing import Final
 
-from bot import wishes
+from bot import likely
 from bot.blocks import Block, Button, Buttons, Paragraph, Style
 from bot.boundary import Reply, Suggestion
-from bot.commands import Choice, Record, Wording
+from bot.commands import Choice, Wording
 from bot.feature import Call
 from bot.moments import Purpose
-from bot.moments.checks import is_rhythm
 from bot.moments.lengths import is_duration
 from bot.moments.moves import Move
 from bot.offers import EDIT, YES, ask_about_all, confirmation
@@ -32,7 +31,7 @@ from bot.parse.schedule import moment_in
 from bot.parse.spec import SURE, WINDOW, Param, Spec, spec_of
 from bot.parse.synonyms import VERBS, first_words_meant, verbs_meant
 from bot.parse.values import KEY_MARK, BadValue
-from bot.parse.word_kinds import MARKS, moves, takes_date, takes_time
+from bot.parse.word_kinds import MARKS, takes_date
 from bot.ports import T
 from bot.ready import PreparedCommand, command_of, press_button
 from bot.refusals import Refusal, Why, WindowNeeded
@@ -88,6 +87,10 @@ def _denies(text: str) -> bool:
     return pattern(_DENIES).search(spelt_out(text)) is not None
 
 
+def _asks_group(text: str) -> bool:
+    return bool(pattern(_WE).search(text) and pattern(ASKS).search(text))
+
+
 def begins_with_change(text: str) -> bool:
     """`remove the logo`, `move it`"""
     first = text.partition(" ")[0].strip(MARKS)
@@ -127,7 +130,6 @@ def ask_first(call: Call[T], ready: PreparedCommand[T]) -> Reply | None:
         for each in (doubted or ready.loose_texts)[:1]
         for reading in _other_readings(call, ready, each)
     ]
-    others += _moves(call, ready, things)
     if not (things or others) and (not doubted or ready.missing or ready.unsure):
         return None
     if not (things or others) and pattern(_TORN_END).search(given[doubted[0].name]):
@@ -153,12 +155,13 @@ def ask_first(call: Call[T], ready: PreparedCommand[T]) -> Reply | None:
         for each in spec.params
         if given.get(each.name) and not each.is_key
     )
-    blocks: tuple[Block, ...] = (
-        Paragraph(Text("Nothing was changed yet. Do you mean this?")),
-        Paragraph(lines(Text("{title}", title=Bold(title)), *said)),
-        Buttons(tuple(buttons)),
-    )
-    return Reply((*blocks, *with_buttons(call, command.makes, things)), Why.INCOMPLETE, reader=call.reader)
+    new = Paragraph(lines(Text("{title}", title=Bold(title)), *said)), Buttons(tuple(buttons))
+    there = with_buttons(call, command.makes, things)
+    blocks = (*new, *there)
+    if there and doubted and _is_first(ready, text := given[doubted[0].name]) and not _asks_group(text):
+        blocks = (*there[1:], Paragraph(Text("Or is it something new?")), *new)
+    asked = Paragraph(Text("Nothing was changed yet. Do you mean this?"))
+    return Reply((asked, *blocks), Why.INCOMPLETE, reader=call.reader)
 
 
 def confirm(call: Call[T], ready: PreparedCommand[T]) -> Reply | None:
@@ -224,7 +227,7 @@ def _things_meant(call: Call[T], ready: PreparedCommand[T], *, is_doubted: bool)
     if not (is_any or is_small or (is_doubted and re.search(r"\d", text))):
         return ()
     things = next_things(call, kind)
-    return wishes.named(call, things, text) or (things if is_any else ())
+    return likely.named(call, things, text) or (things if is_any else ())
 
 
 def _is_for_us(call: Call[T], ready: PreparedCommand[T], text: str, *, is_doubted: bool) -> bool:
@@ -237,8 +240,10 @@ def _is_for_us(call: Call[T], ready: PreparedCommand[T], text: str, *, is_doubte
         return [each.kind.wording for each in ready.loose_texts] == [
             Wording.PROPOSAL
         ] and "parts" not in ready.given
-    if pattern(_WE).search(text) and pattern(ASKS).search(text):
-        return False  # So one asks the group.
+    if _asks_group(text):
+        return False
+    if ready.unsure and "?" not in text and likely.wishes(call, kind):
+        return True
     paths, words = call.registry.commands, re.findall(_TELLING, text.casefold())
     has_verb = any(f"{kind} {word}" in paths or verbs_meant(kind, word, paths) for word in words)
     if first.islower():
@@ -290,19 +295,6 @@ def _corrected(call: Call[T], first: str, second: str) -> Sequence[str]:
     return (second,)
 
 
-def _moves(call: Call[T], ready: PreparedCommand[T], things: Sequence[Suggestion]) -> Iterator[Reading]:
-    """The date of the line may be a new one for what is there."""
-    date = next(filter(None, (ready.given.get(each.name) for each in ready.spec.params_that(takes_time))), "")
-    for handler in call.registry.commands.values() if things and date and not is_rhythm(date) else ():
-        spec = spec_of(handler.command)
-        if len(spec.positional) == 2 and moves(new := spec.positional[1]):
-            own = spec.positional[0]
-            if isinstance(own.kind, Record) and own.kind.kind == ready.spec.command.makes:
-                for thing in things:
-                    label = Text("Move {id} to {date}", id=thing.value, date=date)
-                    yield label, spec, {own.name: thing.value, new.name: date}
-
-
 def _button(call: Call[T], reading: Reading, style: Style = Style.PLAIN) -> Button:
     label, spec, given = reading
     return Button(label, YES, (("draft", drafts.keep(call, spec, given)),), style)
@@ -318,5 +310,5 @@ def with_buttons(call: Call[T], kind: str, things: Sequence[Suggestion]) -> Sequ
         thing = ((kind, key),) if path.endswith("show") else ()
         with suppress(Refusal):
             shown = press_button(call, Button(handler.command.about, path, thing))
-            return Paragraph(Text("Or is it about this?")), *wishes.blocks(call, kind, things), *shown.blocks
+            return Paragraph(Text("Or is it about this?")), *likely.blocks(call, kind, things, shown.blocks)
     return ()

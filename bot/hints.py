@@ -8,10 +8,11 @@ from contextlib import suppress
 from dataclasses import replace
 from typing import Final
 
-from bot import wishes
+from bot import likely
 from bot.addresses import AccountRef
 from bot.blocks import Block, Button, Buttons, Paragraph
 from bot.boundary import Answer, Door, Reply, Request
+from bot.commands import Wording
 from bot.feature import Call
 from bot.guesses import next_things, with_buttons
 from bot.offers import EDIT, YES
@@ -33,7 +34,9 @@ _FEW: Final = 2
 """Words that are no sentence yet."""
 
 
-def lines_meant(refusal: Refusal, request: Request, find: Callable[[str], FoundCommand]) -> Mapping[str, Spec]:
+def lines_meant(
+    refusal: Refusal, request: Request, find: Callable[[str], FoundCommand]
+) -> Mapping[str, Spec]:
     """The lines of "Do you mean …?" that can wait in a draft. A vote cannot: it may be secret."""
     found: dict[str, Spec] = {}
     for line in refusal.lines if isinstance(refusal, NearlyKnown) else ():
@@ -47,7 +50,7 @@ def lines_meant(refusal: Refusal, request: Request, find: Callable[[str], FoundC
 def with_lines(call: Call[T], reply: Reply, lines: Mapping[str, Spec]) -> Reply:
     """Adds a button for each line. To press it is to type it, with all questions that this would bring."""
     meant = (
-        wishes.offer(call, spec.command.title or spec.command.about, spec, {_LINE: line})
+        likely.offer(call, spec.command.title or spec.command.about, spec, {_LINE: line})
         for line, spec in lines.items()
     )
     return replace(reply, blocks=(reply.blocks[0], Buttons(tuple(meant)), *reply.blocks[1:]))
@@ -76,7 +79,7 @@ def with_ways_on(call: Call[T], reply: Reply, ready: PreparedCommand[T]) -> Repl
             values = (("draft", drafts.keep(call, spec, given)), *drafts.secret_values(spec, given))
             buttons.append(Button(label, YES, values))
         if not buttons or fault.edits:
-            buttons.append(wishes.offer(call, Text("Edit"), spec, ready.given, EDIT))
+            buttons.append(likely.offer(call, Text("Edit"), spec, ready.given, EDIT))
     reply = with_typed(call, reply, ready.given["text"]) if ready.given.get("text") else reply
     own = (Buttons(tuple(buttons)),) if buttons else ()
     return replace(reply, blocks=(*reply.blocks, *own, *_what_is_there(call, reply, ready)))
@@ -86,17 +89,27 @@ def _what_is_there(call: Call[T], reply: Reply, ready: PreparedCommand[T]) -> Se
     """Where words fit nothing and we have no idea, the thing that they may be about: `rota show the list`."""
     spec, words = ready.spec, ready.words
     kind = spec.command.makes or spec.path.partition(" ")[0]
-    is_begun = spec.command.makes or spec.command.short or f"{kind} " in ready.request.line.lower()
+    name = ready.request.line.lstrip("/ ").lower().partition(" ")[0]
+    is_begun = (
+        spec.command.makes
+        or kind == name
+        or any(
+            each.command.short == name and each.command.makes == kind
+            for each in call.registry.commands.values()
+        )
+    )
     if not (is_begun and words and kind in call.registry.records and call.seat_or_none):
         return ()
     if spec.command.makes and any(word.quoted and not word.name for word in words):
         return ()
-    if any(each.answers for each in reply.faults):
+    if any(each.answers or (each.edits and isinstance(reply.blocks[-1], Buttons)) for each in reply.faults):
         return ()
     unfit = "".join(ready.given.get(each.field, "") for each in reply.faults)
     things = next_things(call, kind)
     things = [each for each in things if each.value in ready.given.values()] or things
-    return () if re.search(r"\d", unfit) and not wishes.likely(call, kind) else with_buttons(call, kind, things)
+    return (
+        () if re.search(r"\d", unfit) and not likely.wishes(call, kind) else with_buttons(call, kind, things)
+    )
 
 
 def misread(refusal: Refusal, ready: PreparedCommand[T]) -> NotUnderstood | None:
@@ -146,6 +159,14 @@ def new_instead(call: Call[T], ready: PreparedCommand[T]) -> WindowNeeded | None
     return None
 
 
+def as_new(opens: WindowNeeded, ready: PreparedCommand[T], spec: Spec) -> FoundCommand | None:
+    """`poll close the letter` may be a new poll, whose window `opens`. It is asked about like other such lines."""
+    name, _, rest = ready.request.line.strip().removeprefix("/").partition(" ")
+    is_proposal = spec.positional and spec.positional[0].kind.wording is Wording.PROPOSAL
+    is_new = is_proposal and spec.command.short == name.lower() and not ready.spec.command.makes
+    return FoundCommand(spec, split_words(rest), unsure=True) if is_new and "?" not in rest else None
+
+
 def with_typed(call: Call[T], reply: Reply, typed: str) -> Reply:
     """Each button that asks for a text opens its window with what was `typed`: **Add note**, **Answer**."""
 
@@ -181,4 +202,5 @@ def with_wishes(call: Call[T], reply: Reply, unknown: NotUnderstood) -> Reply:
     said, *thing = with_typed(call, reply, unknown.typed).blocks
     is_there = unknown.noun in call.registry.records and call.seat_or_none
     things = next_things(call, unknown.noun) if is_there else ()
-    return replace(reply, blocks=(said, *wishes.blocks(call, unknown.noun, things), *thing))
+    blocks = likely.blocks(call, unknown.noun, things, thing)
+    return replace(reply, blocks=(*blocks,) if likely.asks(unknown.typed) else (said, *blocks))

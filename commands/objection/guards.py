@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from bot.feature import Call
+from bot.feature import Call, passes
 from bot.people import Role
 from bot.refusals import Refusal, not_allowed
 from bot.text import At, Bold, Text, When, phrases
@@ -87,7 +87,11 @@ def may_resolve(call: Call[Session], objection: Objection) -> None:
     must_be_live(call, objection)
     if not is_own(call, objection):
         text = Text("Only {name} can say this.", name=phrases.who(objection.name))
-        raise not_allowed(text, views.button(objection, Text("Details"), "objection show"))
+        details = views.button(objection, Text("Details"), "objection show")
+        if call.seat_or_none is None or not passes(may_answer, call, objection):
+            raise not_allowed(text, details)
+        text = Text("{text} To accept the point, answer that the proposal changes.", text=text)
+        raise not_allowed(text, views.button(objection, Text("Answer"), "objection answer"), details)
 
 
 def may_confirm(call: Call[Session], objection: Objection) -> None:

@@ -43,6 +43,7 @@ feature = Feature[Session](
             lookup.suggest_rotas,
             letter="R",
             which=Text("Which rotation do you mean?"),
+            advice=show.advice,
         ),
         Lookup(
             "turn", lookup.find_turn, lookup.suggest_turns, letter="T", which=Text("Which turn do you mean?")

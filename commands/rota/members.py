@@ -12,7 +12,7 @@ from bot.refusals import Refusal, not_allowed, not_found
 from bot.text import Day, Text, Words
 from commands.rota import badges, views
 from commands.rota.commands import Leave, Override
-from commands.rota.planning import cancel_timers, fix_holders, tell_coordinators, update_turns
+from commands.rota.planning import cancel_timers, fix_holders, takes_part, tell_coordinators, update_turns
 from commands.rota.rules.asking import DAY, without_answer
 from commands.rota.rules.reading import FACILITATOR
 from storage import news, notices, outbox, record
@@ -27,6 +27,15 @@ from storage.session import Session
 def must_run(call: Call[Session], rota: Rota) -> None:
     if rota.ended:
         raise Refusal(Text("This rotation has ended."))
+
+
+def cannot_change(call: Call[Session], rota: Rota) -> Refusal:
+    """Everybody can check the order, so its days and its people stay as they began."""
+    text = Text(
+        "To change its days or who takes turns, a coordinator ends this rotation and sets up a new one."
+    )
+    buttons = (views.ends(rota.group_id, rota.key), views.set_up(rota.group_id))
+    return Refusal(text, buttons=buttons if call.coordinates else ())
 
 
 def member_of(call: Call[Session], rota_id: int, number: int) -> Member:
@@ -102,6 +111,8 @@ def leave(call: Call[Session], command: Leave) -> Reply:
         raise not_allowed(Text("Only a coordinator can do this for somebody else."))
     seat = call.seat if is_own or command.who is None else seats.seat(tx, command.who.seat_id or 0)
     member = member_of(call, rota.id, seat.number if seat else 0)
+    if command.back and not member.out and not takes_part(rota, member):
+        raise cannot_change(call, rota)
     if member.out is not command.back and not is_own:
         raise Refusal(views.takes_part(member.name, back=command.back))
     if member.out is not command.back:

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Sequence
 from bot.blocks import Block, Button, Buttons, Heading, Paragraph
 from bot.commands import Need
 from bot.offers import undo
-from bot.refusals import Refusal, Why, use_a_button
+from bot.refusals import Refusal, Why
 from bot.text import Bold, Plural, Text, Words
 from bot.text.phrases import and_more, lines, marked, said, who
 from commands.poll.views import words
@@ -80,13 +80,6 @@ def has_changed(poll: Poll) -> Refusal:
 
 def take_back(poll: Poll, *, has_signed: bool) -> tuple[Button, ...]:
     return (button(poll, Text("Take back"), "poll sign", whom="nobody"),) if has_signed else ()
-
-
-def not_understood(poll: Poll, typed: str, *, has_signed: bool) -> Refusal:
-    """All that can be done with a letter, to somebody who typed a sentence in place of a name."""
-    back = take_back(poll, has_signed=has_signed)
-    buttons = (sign_button(poll), *back, button(poll, Text("Read letter"), "poll show"))
-    return Refusal(use_a_button(typed), Why.MALFORMED, buttons=buttons)
 
 
 def signed(poll: Poll, organisation: str, *, is_confirmed: bool) -> tuple[Block, ...]:
