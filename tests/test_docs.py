@@ -17,8 +17,8 @@ import shlex
 import shutil
 import subprocess
 import sys
-from collections.abc import Iterator, Mapping
-from datetime import timedelta
+from collections.abc import Iterator
+from functools import partial
 from pathlib import Path
 from urllib.parse import unquote
 
@@ -31,9 +31,7 @@ from adapters.console.play import perform
 from adapters.console.script import Says, read_script
 from adapters.console.stage import Stage, Step
 from bot.app import arguments
-from bot.app.wiring import App, build
 from bot.frozen import frozen
-from bot.ports import Clock, Gateway
 from bot.refusals import Why
 from bot.settings import NAMES, Settings
 from bot.system import VirtualClock
@@ -41,7 +39,8 @@ from commands import FEATURES
 from docs.commands import LINK, PAGE, SLACK, new_app, page
 from tests.adapters.program import convenor
 from tests.conftest import REQUIRED
-from tests.world import START
+from tests.kept_sqlite import KeptFile
+from tests.world import START, everything
 
 ROOT = Path(__file__).parent.parent
 DOCUMENTS = [
@@ -122,24 +121,20 @@ def shows(printed: str, block: Block, document: Path) -> None:
 
 
 @each_document
-async def test_conversations_happen_as_they_are_shown(document: Path, tmp_path: Path) -> None:
-    for number, conversation in enumerate(conversations(document)):
-        url = f"sqlite:///{tmp_path}/{number}.db"
-
-        def new(gateways: Mapping[str, Gateway], clock: Clock, url: str = url) -> App:
-            return build(url, gateways, clock=clock, card_rest=timedelta(0), has_budgets=False)
-
-        stage = Stage(new, VirtualClock(START))
-        await stage.open()
-        printed = ""
-        try:
-            for block in conversation:
-                if block.kind == "play":
-                    printed = await played(stage, block, document)
-                else:
-                    shows(printed, block, document)
-        finally:
-            await stage.close()
+async def test_conversations_happen_as_they_are_shown(document: Path, kept_file: KeptFile) -> None:
+    for conversation in conversations(document):
+        with kept_file.story() as url:
+            stage = Stage(partial(everything, url), VirtualClock(START))
+            await stage.open()
+            printed = ""
+            try:
+                for block in conversation:
+                    if block.kind == "play":
+                        printed = await played(stage, block, document)
+                    else:
+                        shows(printed, block, document)
+            finally:
+                await stage.close()
 
 
 async def played(stage: Stage, block: Block, document: Path) -> str:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable
-from pathlib import Path
 
 import pytest
 
@@ -38,11 +37,11 @@ def english() -> set[str]:
 
 
 async def test_nobody_reads_an_english_word_in_a_month(
-    world: World, english: set[str], lane: str, tmp_path: Path
+    world: World, english: set[str], lane: str, tmp_path_factory: pytest.TempPathFactory
 ) -> None:
     assert len(english) > 300
     found: dict[str, set[str]] = {}
-    made_up = MadeUp(tmp_path / "made up") if lane == "sqlite" else None
+    made_up = MadeUp(tmp_path_factory.mktemp("french") / "made up") if lane == "sqlite" else None
     async for line, answer, views in heard(world, MONTH):
         said = [written_out(answer, views, Ours())]
         if made_up:

@@ -60,7 +60,11 @@ def repeated(pool: list[str], folder: Path, out: object) -> list[str]:
 @pytest.mark.parametrize("rule", ["irv", "schulze", "scottish-stv"])
 @pytest.mark.parametrize("drawer", ["ana", "ben"])
 async def test_whoever_draws_the_same_is_drawn(
-    world: World, rule: str, drawer: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]
+    world: World,
+    rule: str,
+    drawer: str,
+    tmp_path_factory: pytest.TempPathFactory,
+    capsys: pytest.CaptureFixture[str],
 ) -> None:
     people = await tied(world, f"{ELECTION} rule:{rule}")
     heard = await people[drawer].says(ANNOUNCE)
@@ -72,7 +76,7 @@ async def test_whoever_draws_the_same_is_drawn(
     await world.restarts()
     heard = await people[drawer].says(NUMBERS)
     assert heard.ok, heard.text
-    order = repeated(["Amina", "Boris", "Chen"], tmp_path, capsys)
+    order = repeated(["Amina", "Boris", "Chen"], tmp_path_factory.mktemp("draw"), capsys)
     winner = next(name for name in order if name != "Chen")
     assert heard.text.startswith(f"✓ {winner}.")
     assert f"{winner}: Who speaks for us?" in heard.post()
