@@ -220,8 +220,10 @@ def _things_meant(call: Call[T], ready: PreparedCommand[T], *, is_doubted: bool)
     if not kind or call.group_or_none is None or _names_verb(ready):
         return ()
     text = next((ready.given[each.name] for each in ready.loose_texts), "")
-    is_any = ready.lacks_verb or (
-        _is_first(ready, text) and _is_for_us(call, ready, text, is_doubted=is_doubted)
+    is_any = (
+        ready.lacks_verb
+        or (bool(ready.missing) and likely.asks(text))
+        or (_is_first(ready, text) and _is_for_us(call, ready, text, is_doubted=is_doubted))
     )
     is_small = text[:1].islower() and (is_doubted or _is_first(ready, text))
     if not (is_any or is_small or (is_doubted and re.search(r"\d", text))):

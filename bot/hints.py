@@ -104,6 +104,8 @@ def _what_is_there(call: Call[T], reply: Reply, ready: PreparedCommand[T]) -> Se
         return ()
     if any(each.answers or (each.edits and isinstance(reply.blocks[-1], Buttons)) for each in reply.faults):
         return ()
+    if not reply.faults and isinstance(reply.blocks[-1], Buttons):
+        return ()
     unfit = "".join(ready.given.get(each.field, "") for each in reply.faults)
     things = next_things(call, kind)
     things = [each for each in things if each.value in ready.given.values()] or things
@@ -173,10 +175,13 @@ def with_typed(call: Call[T], reply: Reply, typed: str) -> Reply:
     def filled(button: Button) -> Button:
         handler, given = call.registry.commands.get(button.path), dict(button.values)
         spec = spec_of(handler.command) if handler else None
-        if spec is None or "text" in given or all(each.name != "text" for each in spec.positional):
+        name = (
+            next((each.name for each in spec.positional if each.name in ("text", "role")), "") if spec else ""
+        )
+        if spec is None or not name or name in given or (name == "role" and not spec.command.makes):
             return button
         pressed = replace(call, request=replace(call.request, door=Door.PRESS, draft=""))
-        draft = drafts.keep(pressed, spec, {**given, "text": typed})
+        draft = drafts.keep(pressed, spec, {**given, name: typed})
         return replace(button, path=EDIT, values=(("draft", draft),))
 
     blocks = (

@@ -13,6 +13,7 @@ from bot.budgets import Budget, must_have_left
 from bot.daily import MAILED
 from bot.endings import undo_step
 from bot.feature import Call, RelatedDetails, passes
+from bot.ready import press_button
 from bot.record.chain import Canonical
 from bot.refusals import malformed
 from bot.text import Text, verbatim
@@ -21,6 +22,7 @@ from commands.objection import comment_views as views
 from commands.objection import guards, offered
 from commands.objection.commands import ORGANISATION, Answer, Hide, Kind, List, State
 from commands.objection.parts import which_part
+from commands.poll.api import voting
 from storage import news, notices, outbox, record
 from storage.news import Notice
 from storage.polls import comments, objections, polls
@@ -96,6 +98,10 @@ def within(call: Call[Session], poll: Poll, *, has_form: bool) -> RelatedDetails
 
 
 def list_comments(call: Call[Session], command: List) -> Reply:
+    if not (call.is_page or command.poll.asks_everybody) and objections.of_poll(call.tx, command.poll.id):
+        return press_button(
+            call, voting.poll_button(command.poll, Text("Details"), "poll show", part="objections")
+        )
     poll, most = command.poll, ON_PAGE if call.is_page else LISTED
     found = comments.newest(call.tx, poll.id, most + 1, (command.page - 1) * most)
     blocks: list[Block] = [Heading(Text("Comments on {poll}", poll=poll.short)), *_shown(call, found[:most])]

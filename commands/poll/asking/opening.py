@@ -23,7 +23,7 @@ from bot.text.catalog import translate
 from commands.poll import commands
 from commands.poll.asking import charter_limits, edits, mentions, page_forms
 from commands.poll.asking.budgets import must_have_poll_left
-from commands.poll.asking.listed_answers import listed_answers, listed_parts
+from commands.poll.asking.listed_answers import likely_answers, listed_parts
 from commands.poll.asking.repeating import begin, next_times, resumed
 from commands.poll.asking.validate import Draft, draft
 from commands.poll.commands import CameLate, Expire, Open, Start, Tell
@@ -136,7 +136,7 @@ def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
     like = known.get("like")
     old = {"question": like.question, "options": "\n".join(like.options)} if isinstance(like, Poll) else {}
     if not old and not known.get("parts") and (known.get("method") or Method.CHOICE).has_options:
-        old["options"] = "\n".join(listed_answers(known.get("question", "")))
+        old["options"] = "\n".join(likely_answers(known.get("question", "")))
     is_call = form.path == commands.Call.path
     if is_call and not known.get("parts") and (split := listed_parts(known.get("question", ""))):
         old["question"], old["parts"] = split
