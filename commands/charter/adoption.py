@@ -175,7 +175,7 @@ def _wanted(call: Call[Session], command: Propose) -> Charter:
 def _check_represented(call: Call[Session], wanted: Charter) -> None:
     """Raises Refusal where too few stakeholder groups have members: no poll could open under these rules."""
     needed = wanted.terms.represented or 0
-    sizes = rolls.sizes_now(call.tx, call.group.id, call.at, call.at, False) if needed else ()
+    sizes = rolls.sizes_now(call.tx, call.group.id, call.at, call.at) if needed else ()
     seated = {size.stakeholder for size in sizes} - {""}
     if len(seated) < needed:
         raise Refusal(

@@ -24,7 +24,7 @@ from storage.groups.terms import Position
 from storage.polls import about_people, consequences, elections, rolls
 from storage.session import Session
 
-PURPOSE = "coordinator"
+PURPOSE = about_people.REPLACES_COORDINATOR
 """Its subject: the group, the coordinator, and who follows."""
 AGAIN_AFTER = timedelta(days=30)
 LARGE = 100

@@ -25,6 +25,8 @@ from storage.polls import consequences, elections, polls, rolls
 from storage.polls.polls import POLL, PollBase
 from storage.record import ENTRY
 
+REPLACES_COORDINATOR: Final = "coordinator"
+"""The purpose of a poll on who coordinates."""
 SETTLES: Final = timedelta(days=14)
 """For so long members can notice that somebody has changed who can vote."""
 _DROPPED: Final = "place.dropped"
@@ -76,6 +78,17 @@ def forget_name(tx: Transaction, group_id: int, participant: int, pseudonym: str
 
 
 # Who votes
+
+
+@rows(tuple)
+def _first_close(group_id: int) -> Statement:
+    closed = ENTRY.c.group_id == group_id, ENTRY.c.kind == sa.literal("poll.closed")
+    return sa.select(ENTRY.c.at).where(*closed).order_by(ENTRY.c.seq).limit(1)
+
+
+def first_close(tx: Transaction, group_id: int) -> datetime | None:
+    """When the group's first poll closed. None: it has not."""
+    return next((at for (at,) in _first_close(tx, group_id)), None)
 
 
 @rows(tuple)

@@ -33,13 +33,13 @@ THREE_DAYS = timedelta(days=3)
     ],
 )  # fmt: skip
 def test_how_many_must_vote(people: int, at_once: int, later: int) -> None:
-    found = needed(OURS, people, 0, Method.VOTE)
+    found = needed(OURS, people, Method.VOTE)
     assert (found.at_once, found.later) == (at_once, later)
 
 
 def test_by_consent_one_person_is_enough_later_in_a_small_group() -> None:
-    assert needed(OURS, 12, 0, Method.CALL).later == needed(OURS, 12, 0, Method.CONSENT).later == 1
-    assert needed(OURS, 55, 0, Method.CALL).later == needed(OURS, 55, 0, Method.CONSENT).later == 11
+    assert needed(OURS, 12, Method.CALL).later == needed(OURS, 12, Method.CONSENT).later == 1
+    assert needed(OURS, 55, Method.CALL).later == needed(OURS, 55, Method.CONSENT).later == 11
 
 
 @pytest.mark.parametrize(
@@ -54,13 +54,8 @@ def test_by_consent_one_person_is_enough_later_in_a_small_group() -> None:
 def test_a_number_that_the_group_chose_holds(written: str, people: int, at_once: int, later: int) -> None:
     assert str(read_turnout(written)) == written
     for method in (Method.VOTE, Method.CONSENT):
-        found = needed(read_turnout(written), people, 0, method)
+        found = needed(read_turnout(written), people, method)
         assert (found.at_once, found.later) == (at_once, later)
-
-
-def test_only_a_short_poll_waits_for_people_who_have_not_come_yet() -> None:
-    found = needed(OURS, 2, 10, Method.VOTE)
-    assert (found.at_once, found.later) == (6, 1)
 
 
 @pytest.mark.parametrize(

@@ -115,7 +115,7 @@ def open_binding_poll(
     rules = read_rules(ready.poll.rules)
     written = (f"{'+'.join(str(each + 1) for each in answers)}:{most}" for answers, most in limits)
     rules = replace(rules, limits=" ".join(written))
-    if needs_half:
+    if needs_half and not people:  # A quorum goes by the roll, and a coordinator can lengthen that.
         rules = replace(rules, quorum=max(rules.quorum, Fraction(1, 2)))
     values = {
         "purpose": purpose,

@@ -33,7 +33,6 @@ from commands.poll.managing import add_entry
 from commands.poll.rules.methods import Method
 from commands.poll.rules.part_lists import PartText
 from commands.poll.rules.terms import KeptPlaces, RollSize, Rules, roll_total
-from commands.poll.rules.turnout import awaits_invited
 from commands.poll.values import CARD, REMINDER, TELL_BEFORE, State, Visibility
 from commands.poll.views import card, page
 from commands.poll.views import everybody as everybody_views
@@ -235,7 +234,7 @@ def open_now(call: Call[Session], poll: Poll, roll: tuple[RollSize, ...], by: in
     values["marks"] = str(KeptPlaces(marks.unmet(tx, group_id))) if roll else ""
     polls.change(tx, poll.id, rules=json.dumps(rules.to_json()), **values)
     if roll:
-        rolls.freeze(tx, poll.id, group_id, at, closes_at, awaits_invited(at, closes_at))
+        rolls.freeze(tx, poll.id, group_id, at, closes_at)
     substitutes = add_substitutes(call, poll, roll)
     if poll.visibility == Visibility.SECRET:
         secret_ballots.keep_secret(tx, poll.id, call.key())

@@ -18,13 +18,6 @@ from commands.poll.rules.terms import votes_needed
 
 _SMALL: Final = 4 * FEWEST
 """Up to this size a quarter of a group is no more than the fewest."""
-_SHORT: Final = timedelta(days=3)
-
-
-def awaits_invited(opens: datetime, closes: datetime) -> bool:
-    """Whether people who were invited by e-mail count for the quorum only once they have come. In a short poll nobody
-    has time for that."""
-    return closes - opens >= _SHORT
 
 
 @frozen
@@ -55,18 +48,18 @@ def usual_number(people: int) -> int:
     return max(FEWEST, min(votes_needed(Fraction(1, 4), people), debian))
 
 
-def needed(turnout: Turnout, here: int, expected: int, method: Method) -> Needed:
-    """For a group in which so many can vote and are not away: some are `here`, others are only `expected`, and a long
-    poll does not wait for them. A number that the group chose holds also where it is more than the share."""
-    at_once, later = votes_needed(turnout.share, here + expected), votes_needed(turnout.share, here)
+def needed(turnout: Turnout, people: int, method: Method) -> Needed:
+    """For a group in which so many `people` can vote. A number that the group chose holds also where it is more than
+    the share."""
+    at_once = votes_needed(turnout.share, people)
     if turnout.after is None:
         later = at_once
     elif turnout.few:
-        later = min(turnout.few, here + expected)
-    elif OBJECT in method.traits.answers and here <= _SMALL:
+        later = min(turnout.few, people)
+    elif OBJECT in method.traits.answers and people <= _SMALL:
         later = 1  # In a small group everybody sees the call, and one objection stops it.
     else:
-        later = min(usual_number(here), later)
+        later = min(usual_number(people), at_once)
     return Needed(max(1, at_once, later), max(1, later))
 
 

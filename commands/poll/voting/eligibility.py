@@ -6,20 +6,12 @@ import json
 from datetime import datetime
 
 from bot.feature import Call, MembersChanged, SeatGiven
-from bot.joining import MemberCame
 from bot.people import Stage
 from bot.record.chain import Canonical
 from bot.text import Plural, Words
 from commands.poll.details import open_polls, roll_as_json, roll_of
 from commands.poll.managing import add_entry
-from commands.poll.rules.terms import (
-    KeptPlaces,
-    RollSize,
-    with_arrival,
-    with_substitute,
-    without_member,
-)
-from commands.poll.rules.turnout import awaits_invited
+from commands.poll.rules.terms import KeptPlaces, RollSize, with_substitute, without_member
 from commands.poll.voting import awaited
 from commands.poll.voting.departures import members_back
 from commands.poll.voting.role_counts import with_unmet
@@ -36,7 +28,7 @@ from storage.session import Session
 def roll_now(tx: Session, group_id: int, opens_at: datetime, closes_at: datetime) -> tuple[RollSize, ...]:
     """The roll as it would be made now, in the order of the stakeholder groups, empty ones too. People without one come
     last. A stakeholder group that was closed appears while somebody speaks for it."""
-    here = rolls.sizes_now(tx, group_id, opens_at, closes_at, awaits_invited(opens_at, closes_at))
+    here = rolls.sizes_now(tx, group_id, opens_at, closes_at)
     sizes = {size.stakeholder: RollSize(*size) for size in here}
     ordered = [
         sizes.pop(name, RollSize(name, 0, 0))
@@ -144,16 +136,6 @@ def seat_given(call: Call[Session], event: SeatGiven) -> None:
         add_entry(call, poll, "poll.joined", None, {"participant": event.new, "was": event.old})
 
 
-def member_came(call: Call[Session], event: MemberCame) -> None:
-    """Somebody who was invited by e-mail: from now on the quorum counts them."""
-    for poll in open_polls(call.tx, call.group.id):
-        place = rolls.by_number(call.tx, poll.id, event.participant)
-        if place is None or not rolls.come(call.tx, poll.id, place.number, poll.opens_at, poll.closes_at):
-            continue
-        polls.change(call.tx, poll.id, roll=roll_as_json(with_arrival(roll_of(poll), place.stakeholder)))
-        add_entry(call, poll, "poll.came", None, {"participant": event.participant})
-
-
 def _admit(call: Call[Session], event: MembersChanged) -> None:
     """Until the first poll of a group has closed, who joins can vote on what is open. Later only who comes by a role
     can, on a place that was kept. But who had their data erased may have voted already."""
@@ -174,7 +156,7 @@ def _admit(call: Call[Session], event: MembersChanged) -> None:
             is_counted = event.by_role and places.free[seat.stakeholder] > 0
             if not is_counted and group.stage is not Stage.FORMING:
                 continue
-            place = rolls.admit(tx, poll.id, group.id, *time, awaits_invited(*time), seat.number)
+            place = rolls.admit(tx, poll.id, group.id, *time, seat.number)
             if place is None:
                 continue
             admitted.append(place)

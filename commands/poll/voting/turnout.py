@@ -13,7 +13,7 @@ from commands.poll.rules.methods import Method
 from commands.poll.rules.terms import Rules, read_rules
 from commands.poll.rules.turnout import Apart, Needed, after_workdays, needed
 from storage.groups import marks, people
-from storage.polls import participation, rolls
+from storage.polls import about_people, participation, rolls
 from storage.polls.objections import PollObjections
 from storage.polls.polls import Poll, PollBase
 from storage.session import Session
@@ -28,9 +28,12 @@ def with_turnout(
     if turnout is None or not poll.binding:
         return rules
     # A coordinator can say that others are away. So in a poll about people, those who are away count, too.
+    # A coordinator can add dead addresses, too. Once the group is at work, that must not keep them in office.
+    is_replacement = poll.purpose == about_people.REPLACES_COORDINATOR
     number = needed_in(
-        tx, poll.group_id, turnout, rules.method, opens_at, closes_at, with_away=bool(poll.people)
-    )
+        tx, poll.group_id, turnout, rules.method, opens_at, closes_at, with_away=bool(poll.people),
+        listed_before=about_people.first_close(tx, poll.group_id) if is_replacement else None,
+    )  # fmt: skip
     later = number.later if number.later < number.at_once else 0
     return with_time(
         tx, poll, replace(rules, turnout=number.at_once, few=later), asked_at or opens_at, closes_at
@@ -46,10 +49,13 @@ def needed_in(
     closes_at: datetime,
     *,
     with_away: bool = False,
+    listed_before: datetime | None = None,
 ) -> Needed:
-    """How many would have to vote in such a poll of the group."""
-    voters, here = rolls.electorate(tx, group_id, opens_at, closes_at, opens_at - NEW_FOR, with_away)
-    return needed(turnout, here + sum(marks.unmet(tx, group_id).values()), voters - here, Method(method))
+    """How many would have to vote in such a poll of the group. Who was invited and has not come can vote, so they
+    count. With `listed_before`, only those of them count who stood on the list by then."""
+    new_from, listed_before = opens_at - NEW_FOR, listed_before or closes_at
+    voters = rolls.electorate(tx, group_id, opens_at, closes_at, new_from, listed_before, with_away)
+    return needed(turnout, voters + marks.unmet(tx, group_id).total(), Method(method))
 
 
 def asked_at(poll: PollBase) -> datetime:
