@@ -90,7 +90,7 @@ def confirmation(command: type[Command], draft: str, question: Question | None =
     """Asks for a yes. `draft`: the key of the draft with its values."""
     label = command.submit or command.title or command.about
     if question is None:
-        question = Question(command.asks or command.about, keep=Text("Keep it"))
+        question = Question(command.asks or command.about, keep=command.keep)
     else:
         label = command.title or command.about  # A window is sent with "Save".
     yes = Button(label, YES, (("draft", draft),), Style.DANGER)

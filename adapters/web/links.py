@@ -79,8 +79,6 @@ class Pass:
     """For the same: it never opens more."""
     ends: str = ""
     """For a page that a link opened: a day, such as 20270120, after which both have ended."""
-    written_at: str = ""
-    """For a link that carries what a stranger wrote: the mark of the connection from which they wrote it."""
 
     @property
     def account(self) -> AccountRef:
@@ -152,9 +150,7 @@ class Links:
 
     def page(self, who: Pass) -> str:
         """The mark of a new page: it stands in each of its forms."""
-        return self.sign(
-            Use.PAGE, replace(who, path="", given={}, key=new_key(), more=0, kept=False, written_at="")
-        )
+        return self.sign(Use.PAGE, replace(who, path="", given={}, key=new_key(), more=0, kept=False))
 
     def link(self, who: Pass) -> str:
         """No two are alike, also within one second: the other one may have been used."""

@@ -57,6 +57,10 @@ class FoundPage(NamedTuple):
 def find_page(call: Call[T], short: str) -> FoundPage | None:
     """Of the thing with this short id. None where there is no such thing, or it has no page."""
     registry = call.registry
+    if short.isdecimal():  # The report of a year.
+        report = next(each.command for each in registry.commands.values() if A_YEAR in each.command.pages)
+        given = {GROUP: str(call.group.id), spec_of(report).params[0].name: short}
+        return FoundPage(report.path, given, is_public=False)
     if (command := registry.shown_by(short)) is None or short[1:2] != "-":
         return None
     kind, _ = registry.letters[short[0].casefold()]
@@ -83,11 +87,6 @@ async def title_links(
         urls = {}
         for to in titles:
             given = {GROUP: to.channel.channel[1:]}
-            if to.message.isdecimal():  # The report of a year.
-                report = next(each for each in engine.specs.values() if A_YEAR in each.command.pages)
-                given[report.params[0].name] = to.message
-                urls[_path(to)] = links.link(Pass(account.user, report.path, given, is_limited=True))
-                continue
             call = engine.call(tx, Request("", account, ChannelRef.private(account), Door.PRESS), given)
             if found := find_page(call, to.message):
                 own = Pass(account.user, found.path, found.given, is_limited=True)

@@ -80,11 +80,6 @@ def network(address: str) -> str:
     return str(ip_network(f"{address}/{size}", strict=False))
 
 
-def connection(address: str) -> str:
-    """The devices of one home or office. Each has an IPv6 address of its own."""
-    return address if ip_address(address).version == 4 else str(ip_network(f"{address}/64", strict=False))
-
-
 def _passed_on(headers: CIMultiDictProxy[str]) -> bool:
     return any(name in headers for name in _BY_PROXIES)
 

@@ -13,7 +13,6 @@ from hmac import compare_digest
 from typing import Final
 
 from adapters.web.links import LIFE, Damaged, Ended, Links, Pass, Use
-from adapters.web.origin import connection
 from adapters.web.short_links import lengthen
 from bot.frozen import frozen
 from bot.platforms import HttpRequest
@@ -129,22 +128,15 @@ class Sessions:
         """The headers that mark the browser in which a stranger wrote something. They sign nobody in."""
         return self._cookie(self._links.mark(f"wrote {who.user}"), _WROTE_FOR, _WROTE)
 
-    def connection_of(self, who: Pass, arrived: HttpRequest) -> str:
-        """A mark for `Pass.written_at`. Empty where a proxy hides who asks."""
-        return (
-            self._links.mark(f"wrote {who.user} at {connection(arrived.address)}") if arrived.address else ""
-        )
-
-    def has_written(self, who: Pass, made: datetime, arrived: HttpRequest) -> bool:
-        """Whether its author opens a link that carries a text, within an hour: in the same browser, or in another one
-        on the same connection. Programs that scan e-mails have no cookie, and ask from elsewhere or as no browser."""
-        headers = arrived.headers
+    def has_written(self, who: Pass, headers: Mapping[str, str]) -> bool:
+        """Whether this browser wrote what a link carries. A program that scans e-mails has no such mark. The same IP
+        address proves nothing: a whole conference has one."""
         mark = _cookie_in(headers, self._name + _WROTE)
-        if compare_digest(mark.encode(errors="replace"), self._links.mark(f"wrote {who.user}").encode()):
-            return True
-        is_shown = headers.get("sec-fetch-dest") == "document" and "sec-purpose" not in headers
-        is_recent = (self._clock.now() - made).total_seconds() <= _WROTE_FOR
-        return is_shown and is_recent and "" != who.written_at == self.connection_of(who, arrived)
+        return compare_digest(mark.encode(errors="replace"), self._links.mark(f"wrote {who.user}").encode())
+
+    def key_of(self, arrived: HttpRequest) -> str:
+        """A new key, but the same one for a form that is sent twice."""
+        return self._links.mark(f"form {sha256(arrived.path.encode() + arrived.body).hexdigest()}")
 
     def begun(self, who: Pass) -> dict[str, str]:
         """The headers that sign somebody in: until the browser is closed, or for as long as a session can last."""

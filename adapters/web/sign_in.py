@@ -38,12 +38,15 @@ from bot.text import Text, Words
 from bot.text.catalog import known_language
 from bot.text.phrases import unlinked
 from bot.text.writer import PlainMarkup, write
+from bot.turns import Turns
 
 log = logging.getLogger(__name__)
 
 _PLAIN: Final = PlainMarkup()
 _LONGEST: Final = 250
 """Characters of a link. Mail programs break much longer ones, and people fear them."""
+_TWICE_WITHIN: Final = timedelta(minutes=5)
+"""The same form again is a second press, or a page that was loaded again. Later, somebody misses their e-mail."""
 _FORMS: Final = Markup("""<h1>{title}</h1>
 {lead}{mail}<h2>{code_title}</h2>
 <p>{code_hint}</p>
@@ -126,6 +129,8 @@ class SignIn(Generic[T]):
         self._engine, self._vault, self._clock = services.engine, services.vault, services.clock
         self._links, self._sessions, self._mail, self._frame = links, sessions, mail, frame
         self._asked = RateLimit(services.clock, 3, timedelta(hours=1))
+        self._done_lately = RateLimit(services.clock, 1, _TWICE_WITHIN)
+        self._entering = Turns()
         self._slowly = SlowMail(services.clock)
         self._tasks: set[asyncio.Task[None]] = set()
 
@@ -221,18 +226,21 @@ class SignIn(Generic[T]):
                 "Our mail server cannot write to addresses with such letters. Please use another one."
             )
             return await refused(wrong, 409)
-        if self._asked.holds(mailbox_of(to)):
-            return await refused(Text("That was very often. Try again in an hour."), 429)
-        self._asked.count(mailbox_of(to))
-        if who.user and self._links.everybody_starts and not await self._spends_new_address():
-            spent = Text("This server writes to no more new addresses today. Try again tomorrow.")
-            return await refused(spent, 429)
-        # Members are never held up by others on their network. Who is no member can have us write to anybody.
-        crowd = network(arrived.address)
-        waits = self._slowly.waits(crowd) if who.user else timedelta(0)
-        who = replace(who, mail=to) if who.user else who
-        letter = partial(self._send_links, to, who, reader_of(arrived.headers), errand)
-        self.later(self._slowly.send(crowd, waits, letter) if waits else letter())
+        waits, form = timedelta(0), self._sessions.key_of(arrived)
+        if not self._done_lately.holds(form):
+            if self._asked.holds(mailbox_of(to)):
+                return await refused(Text("That was very often. Try again in an hour."), 429)
+            self._asked.count(mailbox_of(to))
+            if who.user and self._links.everybody_starts and not await self._spends_new_address():
+                spent = Text("This server writes to no more new addresses today. Try again tomorrow.")
+                return await refused(spent, 429)
+        if self._is_first(form):
+            # Members are never held up by others on their network. Who is no member can have us write to anybody.
+            crowd = network(arrived.address)
+            waits = self._slowly.waits(crowd) if who.user else waits
+            who = replace(who, mail=to) if who.user else who
+            letter = partial(self._send_links, to, who, reader_of(arrived.headers), errand)
+            self.later(self._slowly.send(crowd, waits, letter) if waits else letter())
         told: Words = Text("{told}", told=errand.told(mail))
         if waits > timedelta(hours=1):
             told = Text("{told} It can take some hours.", told=told)
@@ -245,6 +253,13 @@ class SignIn(Generic[T]):
         said = {"title": title, "told": told, "hint": hint}
         main = _TOLD.format(**{name: write(words, reader, _PLAIN) for name, words in said.items()})
         return self._frame.private(main, reader, title)
+
+    def _is_first(self, key: str) -> bool:
+        """Whether nothing with this key was done just now. From now on it was."""
+        if self._done_lately.holds(key):
+            return False
+        self._done_lately.count(key)
+        return True
 
     async def _spends_new_address(self) -> bool:
         """Also for one that we know: nobody may find that out."""
@@ -291,7 +306,7 @@ class SignIn(Generic[T]):
 
     async def confirm(self, who: Pass, done: Words, reader: Reader, request: Request) -> None:
         """Tells the one to whom a link was sent what was done with it: somebody else may have it."""
-        if address := await self.address_of(who):
+        if self._is_first(request.id) and (address := await self.address_of(who)):
             call = await self._engine.store.read(lambda tx: self._engine.call(tx, request, request.given))
             group = call.group_or_none if call.seat_or_none else None
             if_not = Text("If that was not you, open your inbox, change it, and end all your links.")
@@ -320,9 +335,13 @@ class SignIn(Generic[T]):
     async def _by_code(self, code: str, arrived: HttpRequest) -> HttpResponse:
         """The code makes a new account on the web one more of the person who has it. Nobody can guess 60 bits in ten
         minutes, so wrong ones hold up nobody."""
-        who = Pass(new_key())
-        answer = await self._do(who, LINK, {"code": code, "confirm": "yes"}, arrived)
-        if answer.accepted:
+        who = Pass(self._sessions.key_of(arrived))
+        async with self._entering.of(who.user):
+            if (await self._do(who, LINK, {"code": code, "confirm": "yes"}, arrived)).accepted:
+                self._done_lately.count(who.user)
+        if self._done_lately.holds(
+            who.user
+        ):  # After a double click, the browser reads only the second answer.
             return redirect("/inbox", headers=self._sessions.begun(who))
         wrong = Text("That code is not right, or older than 10 minutes. Ask for a new one.")
         return self.page(arrived, wrong, status=403)

@@ -11,14 +11,14 @@ from typing import Final, Generic
 
 from markupsafe import Markup
 
-from adapters.web.forms import field_html, form_html, read_request, with_faults
+from adapters.web.forms import field_html, form_html, read_request, what_was_written, with_faults
 from adapters.web.frame import Frame
 from adapters.web.guides import RECIPE
 from adapters.web.links import Damaged, Ended, Links, Pass
 from adapters.web.markup import PLATFORM
 from adapters.web.rendering import Html, Renderer, hidden
 from adapters.web.server import redirect
-from adapters.web.sessions import Sessions, TooLong
+from adapters.web.sessions import Sessions, TooLong, fields_of
 from adapters.web.sign_in import Errand, SignIn, locale_of, reader_of
 from bot.addresses import ChannelRef, MessageRef, mail_address
 from bot.blocks import Block, Buttons, Heading, Paragraph, Table
@@ -102,7 +102,9 @@ class Starting(Generic[T]):
             return self._sign_in.page(
                 arrived, Text("Your list is too long. Please paste it in parts."), status=413
             )
-        except (Damaged, Ended, ValueError):
+        except Ended as ended:
+            return await self._too_old(ended.was, arrived)
+        except (Damaged, ValueError):
             return redirect("/start")
         who = posted.page
         if not who.starts:
@@ -133,6 +135,22 @@ class Starting(Generic[T]):
         return self._preview(
             posted.page, given | typed, answer, last.fields if isinstance(last, Form) else ()
         )
+
+    async def _too_old(self, page: Pass, arrived: HttpRequest) -> HttpResponse:
+        """The form was open for more than a day. It comes back with all that was typed, if they may still start a
+        group. Else they can copy it."""
+        try:
+            sent = fields_of(arrived)
+            given = read_request(sent, Request("", page.account, _NOWHERE, Door.FORM)).given
+        except (Damaged, ValueError):
+            return redirect("/start")
+        who = await self._sessions.of(arrived.headers) or Pass("")
+        is_first = page.starts and not await self._engine.store.read(lambda tx: tx.has_groups())
+        if is_first or await self.may_start(who, arrived.address):
+            late = Fault("", Text("This page was open for a long time. Please send it again."))
+            return await self._form(replace(who, starts=True), arrived, given, (late,))
+        written = what_was_written(sent, Renderer(reader=reader_of(arrived.headers)))
+        return self._sign_in.page(arrived, Text("This page is too old"), status=403, below=written)
 
     async def may_start(self, who: Pass, address: str) -> bool:
         if not self._sign_in.works or self._who is WhoStarts.NOBODY or self._links.unreachable is not None:

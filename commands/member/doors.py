@@ -5,13 +5,14 @@ No seat opens by a name that somebody has. It opens by its own account, or a coo
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Mapping
 from datetime import datetime, timedelta
 from itertools import islice
+from typing import Any
 
 from bot import joining
-from bot.blocks import Block, Buttons, Paragraph
-from bot.boundary import Reply
+from bot.blocks import Block, Buttons, Paragraph, button
+from bot.boundary import Form, Reply
 from bot.commands import Need
 from bot.daily import MAILED
 from bot.feature import Call, MemberLeft, MembersChanged, SeatGiven
@@ -171,9 +172,22 @@ def listed_as(call: Call[Session], seat: MemberSeat) -> MemberSeat | None:
     return listed if listed is not None and listed.expected else None
 
 
+def must_have_chat(call: Call[Session]) -> None:
+    """Raises Refusal: who comes by the web is never let in unseen."""
+    if not groups.has_chat(call.tx, call.group.id):
+        see = button(Text("See them"), Confirm.path, call.group.id)
+        raise Refusal(Text("People who ask to join on the web are let in one by one."), buttons=(see,))
+
+
+def admit_window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
+    must_have_chat(call)
+    return form
+
+
 def admit(call: Call[Session], command: Admit) -> Reply:
     """All at once, so nobody has looked at each of them: they are new members. Who came by the web, or was removed
     before, waits on."""
+    must_have_chat(call)
     waiting = [seat for seat in seats.waiting(call.tx, call.group.id) if seat.pending]
     coming = [seat for seat in waiting if _is_guarded(call, seat)]
     _must_have_room(call, coming)
@@ -210,7 +224,9 @@ def needs(call: Call[Session], mine: Membership) -> Iterator[Need]:
     """For the inbox of somebody who coordinates the group. A crowd is one line."""
     here = seats.waiting(call.tx, mine.id)
     strangers = sum(seat.pending for seat in here)
-    joined = crowd(call.tx, mine.id, mine.stage, call.at) if strangers else 0
+    joined = (
+        crowd(call.tx, mine.id, mine.stage, call.at) if strangers and groups.has_chat(call.tx, mine.id) else 0
+    )
     if joined or strangers > SHOWN:
         yield views.crowd(mine, joined) if joined else views.many(mine, strangers)
         here = [seat for seat in here if not seat.pending]

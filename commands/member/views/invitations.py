@@ -128,7 +128,7 @@ def _table(invited: Sequence[Invited]) -> Table:
         columns[Text("Until")] = [
             Text("{day}", day=term_day(each.until) if each.until else "") for each in wishes
         ]
-    return Table(tuple(columns), tuple(zip(*columns.values(), strict=True)))
+    return Table(tuple(columns), tuple(zip(*columns.values(), strict=True)), folds=True)
 
 
 def sent(

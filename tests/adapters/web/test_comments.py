@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from tests.adapters.web.site import Page, Site, link_in, opened, text_of
+from tests.adapters.web.site import Page, Site, link_in, text_of
 from tests.adapters.web.test_door import founded
 
 HOSTILE = "<script>alert(1)</script> Clocks drift & stop."
@@ -41,35 +41,28 @@ async def test_a_comment_from_outside_is_posted_by_a_link(site: Site) -> None:
     assert "Zoe" not in (await ana.says("/member list")).text
 
 
-async def test_another_browser_of_the_author_needs_no_more_press(story_url: str) -> None:
-    """Scanners open links, too. Some use a browser, but none sits where the author does."""
-    async with opened(story_url, CONVENOR_TRUSTED_PROXY="127.0.0.1") as site:
-        await founded(site)
-        assert (await site.world.person("ana").says('/call "The draft" asks:comments')).ok
-        at_home, as_browser = {"X-Forwarded-For": "2001:db8:0:1::1"}, {"Sec-Fetch-Dest": "document"}
+async def test_only_the_browser_that_wrote_a_comment_posts_it_without_a_press(site: Site) -> None:
+    """At a conference anybody has the author's IP address, and can type their e-mail address."""
+    await founded(site)
+    assert (await site.world.person("ana").says('/call "The draft" asks:comments')).ok
+    zoe, neighbour = site.visitor(), site.visitor()
 
-        async def link_of(name: str) -> str:
-            typed = {"f-text": "It is far too long.", "f-own_name": name, "f-own_mail": f"{name}@example.org"}
-            form = await site.visitor().reads("/harmattan/P-1")
-            action, sent = form.sends("Send comment", **typed)
-            await site.visitor().sends(action, sent, **at_home)
-            return link_in(next(each for each in site.letters.take() if name in each["To"]))
+    async def link_of(name: str) -> str:
+        typed = {"f-text": "It is far too long.", "f-own_name": name, "f-own_mail": f"{name}@example.org"}
+        form = await zoe.reads("/harmattan/P-1")
+        for _ in range(2):
+            assert "Look into your e-mail" in (await zoe.presses("Send comment", form, **typed)).said
+        (letter,) = (each for each in site.letters.take() if name in each["To"])
+        return link_in(letter)
 
-        async def posts(link: str, headers: dict[str, str]) -> bool:
-            return "Comment posted" in (await site.visitor().reads(link, "GET", **headers)).said
-
-        zoe, late = await link_of("zoe"), await link_of("late")
-        assert not await posts(zoe, at_home)
-        assert not await posts(zoe, {**at_home, **as_browser, "Sec-Purpose": "prefetch"})
-        assert not await posts(zoe, {"X-Forwarded-For": "2001:db8:0:2::1", **as_browser})
-        assert await posts(zoe, {"X-Forwarded-For": "2001:db8:0:1::2", **as_browser})
-        await site.world.passes(minutes=61)
-        assert not await posts(late, {**at_home, **as_browser})
-        for days, why in ((20, "Too late"), (20, "This link has ended")):
-            await site.world.passes(days=days)
-            said = (await site.visitor().reads(late)).said
-            assert why in said
-            assert "What you wrote It is far too long." in said
+    late, link = await link_of("late"), await link_of("zoe")
+    assert "Comment posted" not in (await neighbour.reads(link, "GET", **{"Sec-Fetch-Dest": "document"})).said
+    assert "Comment posted" in (await zoe.reads(link)).said
+    for days, why in ((20, "Too late"), (20, "This link has ended")):
+        await site.world.passes(days=days)
+        said = (await neighbour.reads(late)).said
+        assert why in said
+        assert "What you wrote It is far too long." in said
 
 
 async def test_who_comments_from_outside_reads_the_answer_and_says_if_it_helps(site: Site) -> None:

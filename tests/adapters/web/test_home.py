@@ -11,7 +11,7 @@ from bot.blocks import Paragraph
 from bot.boundary import Reader
 from bot.text import Link, Text
 from tests.adapters.web.coastal import AT, PURPOSE, REPORT, at_work, sends, started
-from tests.adapters.web.site import Page, Site, link_in, text_of
+from tests.adapters.web.site import Page, Site, Visitor, link_in, text_of
 
 HEAD = "Coastal Data WG Decisions Meetings Actions"
 
@@ -273,6 +273,45 @@ async def test_bad_input_says_what_to_do_and_keeps_what_was_typed(site: Site) ->
     assert "<script>" not in hostile.text
 
 
+async def test_a_form_that_is_sent_twice_sends_one_e_mail(site: Site) -> None:
+    hana, luz = site.visitor(), site.visitor(cookies=False)
+
+    async def twice(who: Visitor, label: str, form: Page, **typed: str) -> str:
+        """Returns the link in the e-mail."""
+        first, second = [await who.presses(label, form, **typed) for _ in range(2)]
+        assert (first.status, first.said) == (200, second.said)
+        (letter,) = site.letters.take()
+        return link_in(letter)
+
+    form, people = await hana.reads("/start"), "Luz Vega, luz@example.org"
+    await site.world.passes(hours=25)
+    typed = {
+        "f-name": "Reef",
+        "f-ask": "Tea?",
+        "f-people": people,
+        "f-own_name": "Hana",
+        "f-own_mail": "h@example.org",
+    }
+    form = await hana.presses("Continue", form, **typed)
+    assert "Please send it again." in form.said
+    assert f"{people}</textarea>" in form.text, "it was open overnight"
+    link = await twice(
+        hana, "Send me the link", await hana.presses("Continue", form, **typed), **{"f-zone": "Lima"}
+    )
+    invitation = await twice(hana, "Start and invite", await hana.reads(link))
+    await twice(luz, "Yes", await luz.reads(invitation))
+    await twice(luz, "Send me my link", await luz.reads("/in"), mail="luz@example.org")
+    await twice(hana, "Use this address", await hana.reads("/inbox"), mail="hana@example.org")
+
+    ana = site.world.person("ana")
+    await ana.says("/group create Tea")
+    code, *_ = re.findall(r"\w{4}-\w{4}-\w{4}", (await ana.says("/member link")).text)
+    form, lost, phone = await luz.reads("/in"), site.visitor(), site.visitor()
+    for browser in (lost, phone):
+        assert (await browser.presses("Open my inbox", form, code=code)).status == 200
+    assert (await site.visitor().presses("Open my inbox", await luz.reads("/in"), code=code)).status == 403
+
+
 async def test_a_group_in_a_chat_has_a_head_without_an_address(site: Site) -> None:
     """Kaja reads e-mail, and is in two groups."""
     ana, kaja = site.world.person("ana"), site.visitor()
@@ -300,6 +339,7 @@ async def test_a_group_in_a_chat_has_a_head_without_an_address(site: Site) -> No
     assert "It is cheap." in (await kaja.presses("Read and vote", inbox)).said
     soy = titles(inbox)["Soy"]
     assert "No reply" in (await kaja.reads(soy)).said
+    assert (await kaja.reads(soy.replace("P-2", "2026"))).status == 200, "the report of a year"
     assert (await site.visitor().reads(soy)).status == 403
     for missing in (
         soy.replace("P-2", "P-9"),
@@ -318,8 +358,18 @@ async def test_each_member_of_a_large_group_is_one_press_away(site: Site) -> Non
     form = await hana.presses("Invite people", await hana.presses("Members", await hana.reads(AT)))
     await hana.presses("Send invitations", await hana.presses("Continue", form, **{"f-list": people}))
     members = await hana.presses("Members", await hana.reads(AT))
-    assert headings(members)[:3] == ["36 members", "Members", "Government"]
+    assert headings(members)[:3] == ["36 members", "No stakeholder group", "Government"]
     assert "Person 9" in (await hana.presses("Person 9 (invited)", members)).said
+
+    # Nothing here sends them to a chat.
+    form = await hana.reads(f"{AT}/ask/action.add")
+    for who, said in (
+        ("Person", "you mean: #7 (Person 0, technical community), #8"),
+        ("Zed", "under Members."),
+    ):
+        assert said in (await hana.presses("Add action", form, **{"f-text": "Call", "f-who": who})).said
+    assert "Person 0" in (await sends(hana, "Add action", form, text="Call", who="#7")).said
+    assert "let in one by one" in (await hana.reads(f"{AT}/ask/member.admit")).said
 
 
 async def test_on_an_invitation_the_first_button_is_an_answer(site: Site) -> None:

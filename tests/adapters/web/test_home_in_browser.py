@@ -110,7 +110,6 @@ async def test_the_tasks_of_a_group_without_a_chat(site: Site, browser: Browser)
         site.letters.take()
         await zoe.press("Send comment")
         await site.settles()
-        await zoe.page.context.clear_cookies()  # Her e-mail program opens another browser.
         await zoe.follows(link_in(site.letters.take()[0]))
         assert "Comment posted: “Keep Tema.”" in await zoe.page.inner_text("main")
         assert zoe.presses == 3, "an outsider comments, with the link in the e-mail"
