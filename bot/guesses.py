@@ -60,7 +60,7 @@ ASKS: Final = (
     r"|(?-i:any))\b"
 )
 _TORN_END: Final = r"\s(?-i:to|of|from|for|with|and|or|is|are|was|will|the|a|not|until|about|this|that)$"
-_TORN: Final = rf"^(?-i:of|from|before|after|with|and|or|is|are|the$|that$|this$)\b|{_TORN_END}"
+_TORN: Final = rf"^(?-i:of|from|before|after|with|and|or|is|are|should|was|the$|that$|this$)\b|{_TORN_END}"
 """No text begins or ends so: its other half was taken for a date, or for a verb."""
 _JOINS: Final = r"^(?:to|that|about) "
 _POINTS: Final = r" <?(?:@|https?://)|^<?@|^\d+$|\.\.\.$|…$"
@@ -88,7 +88,8 @@ def _denies(text: str) -> bool:
 
 
 def _asks_group(text: str) -> bool:
-    return bool(pattern(_WE).search(text) and pattern(ASKS).search(text))
+    is_about_state = re.match(r"(?i)(?:where|how) (?:are|do) we (?:on|with|at|stand|doing)\b", text)
+    return bool(pattern(_WE).search(text) and pattern(ASKS).search(text)) and not is_about_state
 
 
 def begins_with_change(text: str) -> bool:
