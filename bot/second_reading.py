@@ -1,0 +1,104 @@
+"""A typed line that did nothing is read once more, as a sentence. Its feature spots what may be wished, and we offer it.
+
+A wish never acts: it is a button, below all that it would do. So a feature may go by single words (`Lookup.reread`).
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import field
+from typing import TypeAlias
+
+from bot.addresses import AccountRef
+from bot.blocks import Block, Button, Buttons, Paragraph, Style
+from bot.boundary import Answer, Form, Reply, Request
+from bot.commands import Command
+from bot.feature import Call, Registry
+from bot.frozen import frozen
+from bot.offers import EDIT, YES
+from bot.parse import drafts
+from bot.parse.command_finder import ROOT
+from bot.parse.spec import spec_of
+from bot.parse.synonyms import first_words_meant
+from bot.ports import T
+from bot.ready import PreparedCommand
+from bot.refusals import Why
+from bot.text import Text, Words
+
+
+@frozen
+class FirstReading:
+    """What became of a line. `words`: all behind its first word, the `name`. `path` is empty if it named no command."""
+
+    name: str
+    words: str
+    answer: Answer
+    path: str = ""
+    given: Mapping[str, str] = field(default_factory=dict)
+    is_slip: bool = False
+    """It nearly named a command."""
+
+    @property
+    def leads_on(self) -> bool:
+        """Whether the answer has an idea of its own."""
+        if isinstance(self.answer, Form) or self.answer.why is Why.INCOMPLETE:
+            return True
+        return self.is_slip or any(each.answers for each in self.answer.faults)
+
+
+@frozen
+class Wish:
+    """A command with its values as one would type them. `says` them in words; without that its `label` says all."""
+
+    command: type[Command]
+    given: Mapping[str, str]
+    label: Words | None = None
+    says: Words | None = None
+
+
+@frozen
+class Wishes:
+    """`before` and `after`: what stands around the offers. Without offers it is the answer to a question."""
+
+    offers: Sequence[Wish] = ()
+    before: Sequence[Block] = ()
+    after: Sequence[Block] = ()
+    why: Why | None = Why.INCOMPLETE
+
+
+Reread: TypeAlias = Callable[[Call[T], FirstReading], Wishes | None]
+
+
+def first_reading(
+    registry: Registry[T], request: Request, answer: Answer, ready: PreparedCommand[T] | None, *, is_slip: bool
+) -> tuple[Reread[T], FirstReading] | None:
+    """Who reads the line once more, and what they get. None: it did something, or no feature would."""
+    line = re.fullmatch(rf"(?is)\s*/?(?:{ROOT}\s+)?(\w+)[:,]?\s+(.+)", request.line)
+    if line is None or (isinstance(answer, Reply) and answer.why in (None, Why.BUSY, Why.FAULT)):
+        return None
+    name = first_words_meant(line[1]) or line[1].casefold()
+    makes = (each.command.makes for each in registry.commands.values() if each.command.short == name)
+    lookup = registry.records.get(next(makes, name))
+    if lookup is None or lookup.reread is None or not isinstance(request.who, AccountRef):
+        return None
+    path, given = (ready.spec.path, ready.given) if ready else ("", {})
+    if isinstance(answer, Form):
+        path, given = answer.path, {**dict(answer.kept), **{each.name: each.value for each in answer.fields}}
+    return lookup.reread, FirstReading(name, line[2].strip(), answer, path, given, is_slip)
+
+
+def with_offers(call: Call[T], wishes: Wishes) -> Reply:
+    """Each button has a draft."""
+    offers: list[Block] = []
+    for wish in wishes.offers:
+        command, draft = wish.command, (("draft", drafts.keep(call, spec_of(wish.command), wish.given)),)
+        title = command.submit or command.title or command.about
+        do = Button(wish.label or title, YES, draft, Style.PLAIN if offers else Style.PRIMARY)
+        if wish.says is None:
+            offers.append(Buttons((do,)))
+        else:
+            offers += [Paragraph(wish.says), Buttons((do, Button(Text("Edit"), EDIT, draft)))]
+    asked = Text("Or is it about this?") if wishes.before else Text("Nothing was changed yet. Do you mean this?")
+    blocks = (*wishes.before, *([Paragraph(asked)] if offers else []), *offers, *wishes.after)
+    return Reply(call.registry.offered(call.tx, blocks), wishes.why, reader=call.reader)

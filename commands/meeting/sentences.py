@@ -1,0 +1,153 @@
+"""What a sentence says of a meeting, wherever it says it: a link, a length, times, and a title."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Sequence
+from typing import Final
+
+from bot.frozen import frozen
+from bot.guesses import is_talk
+from bot.moments.checks import is_date, is_misspelt_date, is_time, lacks_day
+from bot.moments.lengths import is_duration, minutes_in
+from bot.moments.moves import changes_date
+from bot.moments.periods import read_period
+from bot.parse.word_kinds import LONGEST_DATE, MARKS
+from bot.text.vocabulary import pattern
+
+_SIGNS: Final = f"{MARKS}.!?\"“”«»#|/=\n"
+_MOST_WORDS: Final = 40
+LINK: Final = r"(?i)<?((?:https?://|www\.|(?:[\w-]+\.)+[a-z]{2,}/)[^\s|>]*[^\s|>.,;)])\S*"
+_TITLE: Final = r"(?:\b(?:topic|title|subject|about|name)[:=]|(?:--|—)(?:topic|title|about|name)\b) ?"
+_LABEL: Final = r"(?:\b(?:time|when|date|day|duration|length|lasts|where|location|link|url)[:=]|(?<!\S)(?:--|—)\w+=?) ?"
+_INVITATION: Final = (
+    r"^.* is inviting you to [^.]*\.|\bjoin (?:zoom meeting|the meeting now|with google meet|on your computer)\b"
+    r"|\b(?:meeting id|passcode|password|one tap mobile|dial by|dial-in|or dial)\b.*"
+    r"|\b(?:google meet joining info|video call link:|microsoft teams meeting|time zone:)"
+)
+_TAKEN_BACK: Final = r"\b(?:{no}|{sorry}|{actually}|{i mean}t?|wait|oops|make (?:that|it)|scratch that|rather|{to})\b|->|→"
+_OLD: Final = r"\b(?:{not}|{instead of}|rather than|was|(?:cannot|can['’]?t) (?:do|make))$"
+_OR: Final = r"\b{or}\b|[|/,;]|^$"
+_NO_TIME: Final = r"(?i)may|(?:a )?second|march|(?:the |our |a )?\w+ly|UTC .*"
+"""Alone, these are parts of a title."""
+_WEAK: Final = r"^\D*(?:year|month|week|quarter|spring|summer|autumn|winter|christmas)\D*$"
+"""Beside a whole date it is a part of the title, too: `Year-end plenary`."""
+_RESPELT: Final = (
+    (r"-*(?:duration|length|lasts)[:= ]+(\d+)(?= --| \w+[:=]|$)", r"\1 min"),
+    (r"(\d+) (more|extra) (min\w*|hours?)", r"\1 \3 \2"),
+    (r"\b({sorry}|{actually}|{i mean}t?|make (?:that|it)|wait),? (\d\d?)(?=,|$)", r"\1 \2:00"),
+    (f'{_LABEL}|"', " "),
+)
+_LITTLE: Final = (
+    r"(?:{please}|pls|plz|{thanks}|thank you|thx|kindly|ok|okay|hi|hey|hello|so|um+|{sorry}|{actually}|{i mean}t?|oops"
+    r"|wait|no|not|or|and|either|maybe|say|on|at|in|for|from|to|is|of|via|with|around|about|re|sometime|lasting|duration"
+    r"|instead|make (?:that|it)|(?:the |zoom )?link|whichever works|hs|same (?:time|hour)|[^\w\s,]+)"
+)
+_ASKS_FOR_ONE: Final = (
+    r"^.*\b(?:set up|schedule|plan|book|arrange|organi[sz]e|convene|create|have|hold|do|need|want|make|put in|find"
+    r"|get (?:\w+ )?together|meet)\b(?: (?:an?|the|us|time|slot|new|meeting|call|for|on)\b)*"
+)
+_SUBJECT: Final = r"\b(?:{about}|regarding|re:?|(?:to )?(?:discuss|talk about|go over|review)|called|titled) (.+)"
+
+
+@frozen(kw_only=True)
+class Sentence:
+    """All values are as they were typed, and empty where nothing was said."""
+
+    link: str
+    length: str
+    when: str
+    """Several times have `|` between them."""
+    rest: str
+    title: str
+
+    @property
+    def minutes(self) -> str:
+        return str(minutes_in(self.length) or "") if self.length else ""
+
+
+def read_sentence(text: str) -> Sentence:
+    link = found[1] if (found := re.search(LINK, text)) else ""
+    link = re.sub(r"(?i)^(https?://)?", lambda scheme: scheme[0].lower() or "https://", link) if link else ""
+    text = pattern(_INVITATION).sub(" ", re.sub(LINK, " ", " ".join(text.split())))
+    named = pattern(f"{_TITLE}(.+?)(?={_LABEL}|$)").search(text) or re.search('["“«](.+?)["”»]', text)
+    if named and not is_time(named[1].strip(_SIGNS)) and (pattern(_LABEL).search(text) or named[0][0] in '"“«'):
+        title, text = named[1].strip(_SIGNS), text.replace(named[0], " ")
+    else:
+        title, text = "", pattern(_TITLE).sub("about ", text)
+    for typed, instead in _RESPELT:
+        text = pattern(typed).sub(instead, text)
+    pieces = [*_pieces(text.split()[:_MOST_WORDS])]
+    if any(kind == "time" and re.search(r"\d", words) and not _is_hour(words) for kind, words in pieces):
+        pieces = [("" if kind == "time" and pattern(_WEAK).search(words) else kind, words) for kind, words in pieces]
+    rest = " ".join(filter(None, (trimmed(words) for kind, words in pieces if not kind)))
+    length = next((words for kind, words in reversed(pieces) if kind == "length"), "")
+    return Sentence(link=link, length=length, when=_when(pieces), rest=rest, title=title or _title(rest))
+
+
+def trimmed(text: str) -> str:
+    """Without the signs and little words at its ends."""
+    ends = pattern(rf"^(?:{_LITTLE}(?:[\s,]+|$))+|(?:[\s,]+{_LITTLE})+$")
+    return ends.sub("", text.strip(_SIGNS)).strip(_SIGNS)
+
+
+def _pieces(words: Sequence[str]) -> Iterator[tuple[str, str]]:
+    """Each "time" and "length", and the words between them, which have no kind."""
+    place = start = 0
+    while place < len(words):
+        for end in range(min(len(words), place + LONGEST_DATE), place, -1):
+            if kind := _kind(phrase := " ".join(words[place:end]).strip(_SIGNS.replace("-", ""))):
+                yield "", " ".join(words[start:place])
+                yield kind, phrase
+                place, start = end - 1, end
+                break
+        place += 1
+    yield "", " ".join(words[start:])
+
+
+def _kind(phrase: str) -> str:
+    if not phrase or phrase.isdecimal() or re.fullmatch(_NO_TIME, phrase):
+        return ""
+    if pattern(r"\b(?:{or}|{not})\b|\|").search(phrase):
+        return ""
+    if phrase.isalpha() and phrase.islower() and len(phrase) > len("month") and is_misspelt_date(phrase):
+        return "time"
+    return "length" if is_duration(phrase) else "time" if read_period(phrase) or changes_date(phrase) else ""
+
+
+def _when(pieces: Sequence[tuple[str, str]]) -> str:
+    """A day and an hour may stand apart. Of two, the second may correct the first, or be another one to choose."""
+    times: list[str] = []
+    for (_, between), (kind, time) in zip(pieces[::2], pieces[1::2], strict=False):
+        if kind != "time" or pattern(_OLD).search(between):
+            continue
+        last = times[-1] if times else ""
+        is_choice = pattern(r"\b{or}\b|[|/]").search(between)
+        if last and not is_choice and _is_hour(last) != _is_hour(time) and read_period(f"{last} {time}"):
+            times[-1] = f"{last} {time}"
+        elif last and pattern(_TAKEN_BACK).search(between):
+            times[-1] = _corrected(last, time)
+        elif not last or pattern(_OR).search(between):
+            times.append(time)
+    return " | ".join(times)
+
+
+def _is_hour(time: str) -> bool:
+    period = read_period(time)
+    return lacks_day(period.start if period else time)
+
+
+def _corrected(first: str, second: str) -> str:
+    """The second, with the day or the hour of the first."""
+    words = first.split()
+    parts = (" ".join(part) for cut in range(len(words), 0, -1) for part in (words[:cut], words[-cut:]))
+    kept = (each for each in parts if is_date(each) and _is_hour(each) != _is_hour(second))
+    return next((both for each in kept if read_period(both := f"{each} {second}")), second)
+
+
+def _title(rest: str) -> str:
+    if not (is_talk(rest) or pattern(r"\b(?:{we}|let['’]?s)\b|^(?:set up|schedule|book)\b").search(rest)):
+        return rest
+    subject = pattern(_SUBJECT).search(rest)
+    title = trimmed(subject[1] if subject else pattern(_ASKS_FOR_ONE).sub("", rest))
+    return next((each for each in (title, trimmed(title.partition(",")[0])) if not is_talk(each)), title)
