@@ -1,4 +1,4 @@
-"""A typed line that did nothing is read once more, as a sentence. Its feature spots what may be wished, and we offer it.
+"""A typed line that did nothing is read once more, as a sentence. Its feature spots what may be wished.
 
 A wish never acts: it is a button, below all that it would do. So a feature may go by single words (`Lookup.reread`).
 """
@@ -71,7 +71,12 @@ Reread: TypeAlias = Callable[[Call[T], FirstReading], Wishes | None]
 
 
 def first_reading(
-    registry: Registry[T], request: Request, answer: Answer, ready: PreparedCommand[T] | None, *, is_slip: bool
+    registry: Registry[T],
+    request: Request,
+    answer: Answer,
+    ready: PreparedCommand[T] | None,
+    *,
+    is_slip: bool,
 ) -> tuple[Reread[T], FirstReading] | None:
     """Who reads the line once more, and what they get. None: it did something, or no feature would."""
     line = re.fullmatch(rf"(?is)\s*/?(?:{ROOT}\s+)?(\w+)[:,]?\s+(.+)", request.line)
@@ -99,6 +104,8 @@ def with_offers(call: Call[T], wishes: Wishes) -> Reply:
             offers.append(Buttons((do,)))
         else:
             offers += [Paragraph(wish.says), Buttons((do, Button(Text("Edit"), EDIT, draft)))]
-    asked = Text("Or is it about this?") if wishes.before else Text("Nothing was changed yet. Do you mean this?")
+    asked = (
+        Text("Or is it about this?") if wishes.before else Text("Nothing was changed yet. Do you mean this?")
+    )
     blocks = (*wishes.before, *([Paragraph(asked)] if offers else []), *offers, *wishes.after)
     return Reply(call.registry.offered(call.tx, blocks), wishes.why, reader=call.reader)

@@ -36,7 +36,10 @@ _UNTIL_NOON: Final = r"(?:(?:\d|[ap]m) ?- ?|(?::\d\d|[ap]m) to )(?:noon|midday|m
 _IN_FIGURES: Final = (
     (r"\b(?:noon|midday)\b", "12pm"),
     (r"\bmidnight\b", "12am"),
-    (r"(?:(?<=\w )|(?=\d{3,4}-\d{3,4}$))([01]?\d|2[0-3])([0-5][05])(?=$|-| for | to | (?:utc|gmt|ces?t)\b)", r"\1:\2"),
+    (
+        r"(?:(?<=\w )|(?=\d{3,4}-\d{3,4}$))([01]?\d|2[0-3])([0-5][05])(?=$|-| for | to | (?:utc|gmt|ces?t)\b)",
+        r"\1:\2",
+    ),
     (r"(?<=:\d\d-)([01]?\d|2[0-3])([0-5][05])\b", r"\1:\2"),
 )
 """Hours as `_CLOCK` reads them: "noon to 1", "thursday 1530"."""

@@ -15,27 +15,33 @@ from bot.moments.periods import read_period
 from bot.parse.word_kinds import LONGEST_DATE, MARKS
 from bot.text.vocabulary import pattern
 
-_SIGNS: Final = f"{MARKS}.!?\"“”«»#|/=\n"
+_SIGNS: Final = f'{MARKS}.!?"“”«»#|/=\n'
 _MOST_WORDS: Final = 40
 LINK: Final = r"(?i)<?((?:https?://|www\.|(?:[\w-]+\.)+[a-z]{2,}/)[^\s|>]*[^\s|>.,;)])\S*"
 _TITLE: Final = r"(?:\b(?:topic|title|subject|about|name)[:=]|(?:--|—)(?:topic|title|about|name)\b) ?"
-_LABEL: Final = r"(?:\b(?:time|when|date|day|duration|length|lasts|where|location|link|url)[:=]|(?<!\S)(?:--|—)\w+=?) ?"
+_LABEL: Final = (
+    r"(?:\b(?:time|when|date|day|duration|length|lasts|where|location|link|url)[:=]|(?<!\S)(?:--|—)\w+=?) ?"
+)
 _INVITATION: Final = (
-    r"^.* is inviting you to [^.]*\.|\bjoin (?:zoom meeting|the meeting now|with google meet|on your computer)\b"
+    r"^(?:(?:fwd?|re|(?:updated )?invitation): )+|^.* is inviting you to [^.]*\."
+    r"|\bjoin (?:zoom meeting|the meeting now|with google meet|on your computer)\b"
     r"|\b(?:meeting id|passcode|password|one tap mobile|dial by|dial-in|or dial)\b.*"
     r"|\b(?:google meet joining info|video call link:|microsoft teams meeting|time zone:)"
 )
-_TAKEN_BACK: Final = r"\b(?:{no}|{sorry}|{actually}|{i mean}t?|wait|oops|make (?:that|it)|scratch that|rather|{to})\b|->|→"
+_TAKEN_BACK: Final = (
+    r"\b(?:{no}|{sorry}|{actually}|{i mean}t?|wait|oops|make (?:that|it)|scratch that|rather|{to})\b|->|→"
+)
 _OLD: Final = r"\b(?:{not}|{instead of}|rather than|was|(?:cannot|can['’]?t) (?:do|make))$"
 _OR: Final = r"\b{or}\b|[|/,;]|^$"
 _NO_TIME: Final = r"(?i)may|(?:a )?second|march|(?:the |our |a )?\w+ly|UTC .*"
 """Alone, these are parts of a title."""
-_WEAK: Final = r"^\D*(?:year|month|week|quarter|spring|summer|autumn|winter|christmas)\D*$"
+_WEAK: Final = r"^\D*(?:year|month|week|quarter|spring|summer|autumn|winter|christmas)\D*$|\bthe \D+$"
 """Beside a whole date it is a part of the title, too: `Year-end plenary`."""
 _RESPELT: Final = (
     (r"-*(?:duration|length|lasts)[:= ]+(\d+)(?= --| \w+[:=]|$)", r"\1 min"),
     (r"(\d+) (more|extra) (min\w*|hours?)", r"\1 \3 \2"),
     (r"\b({sorry}|{actually}|{i mean}t?|make (?:that|it)|wait),? (\d\d?)(?=,|$)", r"\1 \2:00"),
+    (r"\(((?:{actually}|{sorry}|{no}|{or}|{i mean})\b[^()]*)\)", r"\1"),
     (f'{_LABEL}|"', " "),
 )
 _LITTLE: Final = (
@@ -47,7 +53,9 @@ _ASKS_FOR_ONE: Final = (
     r"^.*\b(?:set up|schedule|plan|book|arrange|organi[sz]e|convene|create|have|hold|do|need|want|make|put in|find"
     r"|get (?:\w+ )?together|meet)\b(?: (?:an?|the|us|time|slot|new|meeting|call|for|on)\b)*"
 )
-_SUBJECT: Final = r"\b(?:{about}|regarding|re:?|(?:to )?(?:discuss|talk about|go over|review)|called|titled) (.+)"
+_SUBJECT: Final = (
+    r"\b(?:{about}|regarding|re:?|(?:to )?(?:discuss|talk about|go over|review)|called|titled) (.+)"
+)
 
 
 @frozen(kw_only=True)
@@ -71,7 +79,11 @@ def read_sentence(text: str) -> Sentence:
     link = re.sub(r"(?i)^(https?://)?", lambda scheme: scheme[0].lower() or "https://", link) if link else ""
     text = pattern(_INVITATION).sub(" ", re.sub(LINK, " ", " ".join(text.split())))
     named = pattern(f"{_TITLE}(.+?)(?={_LABEL}|$)").search(text) or re.search('["“«](.+?)["”»]', text)
-    if named and not is_time(named[1].strip(_SIGNS)) and (pattern(_LABEL).search(text) or named[0][0] in '"“«'):
+    if (
+        named
+        and not is_time(named[1].strip(_SIGNS))
+        and (pattern(_LABEL).search(text) or named[0][0] in '"“«')
+    ):
         title, text = named[1].strip(_SIGNS), text.replace(named[0], " ")
     else:
         title, text = "", pattern(_TITLE).sub("about ", text)
@@ -79,7 +91,9 @@ def read_sentence(text: str) -> Sentence:
         text = pattern(typed).sub(instead, text)
     pieces = [*_pieces(text.split()[:_MOST_WORDS])]
     if any(kind == "time" and re.search(r"\d", words) and not _is_hour(words) for kind, words in pieces):
-        pieces = [("" if kind == "time" and pattern(_WEAK).search(words) else kind, words) for kind, words in pieces]
+        pieces = [
+            ("" if kind == "time" and pattern(_WEAK).search(words) else kind, words) for kind, words in pieces
+        ]
     rest = " ".join(filter(None, (trimmed(words) for kind, words in pieces if not kind)))
     length = next((words for kind, words in reversed(pieces) if kind == "length"), "")
     return Sentence(link=link, length=length, when=_when(pieces), rest=rest, title=title or _title(rest))

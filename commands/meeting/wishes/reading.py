@@ -1,0 +1,211 @@
+"""Which meeting a line is about, and whether its wishes are better than the first answer."""
+
+from __future__ import annotations
+
+import re
+from contextlib import suppress
+from typing import Final
+
+from bot.blocks import Block, Paragraph
+from bot.boundary import Form, Reply
+from bot.feature import Call
+from bot.guesses import is_talk
+from bot.parse.word_kinds import times_in
+from bot.refusals import Refusal, Why, WindowNeeded
+from bot.second_reading import FirstReading, Wish, Wishes
+from bot.text import Text
+from bot.text.vocabulary import pattern, read_also, spelt_out
+from commands.meeting import commands, show
+from commands.meeting.wishes.before import before_start
+from commands.meeting.wishes.during import while_running
+from commands.meeting.wishes.sentences import Sentence, read_sentence
+from commands.meeting.wishes.talk import (
+    CANCEL,
+    CANNOT,
+    MOVE,
+    Talk,
+    has_any,
+    in_marks,
+)
+from storage import meetings
+from storage.meetings import Meeting
+from storage.session import Session
+
+_MOST, _LONGEST = 3, 600
+"""Wishes that are offered, and characters that are read."""
+_ID: Final = r"(?i)\bM-?\d{1,9}\b:?"
+_CALLED: Final = r"(?i)^(?:zakim|rrsagent|convenor|bot|hi|hey|hello|ok|okay)\b[,:]? |^#"
+_QUESTION: Final = (
+    r"^(?:{who}|what|when|where|which|how|at what|is|are|did|was|were|has|any\w*|do (?:we|i|you))\b|^q\?|^\w+\?$"
+    r"|\b(?:show|send|see|circulate|give|get|remind) (?:me|us)\b|\blist of\b"
+)
+_TO_READ: Final = (
+    r"{minutes}|minuets|notes|{agenda}|protocol|summary|recap|details|info|link|queue|participants|attendees|status"
+    r"|upcoming|meetings|\?$"
+)
+_NO_SUCH_THING: Final = (
+    (
+        r"maybe|perhaps|tentative\w*|not sure|might|probably|depends",
+        Text("There is no “maybe”. Choose what is likelier: you can change it until the meeting begins."),
+    ),
+    (
+        r"(?<!vice )chair\w*|facilitat\w+|host|moderat\w+|scribe|note.?taker|tak\w+ (?:the )?(?:notes|minutes|over)",
+        Text("Nobody has to be named. Every facilitator can lead a meeting, and every member can add notes."),
+    ),
+    (
+        r"invit\w+|remind(?! me)\w*|ping|nudge|notify",
+        Text("All members are invited, and reminded before it begins. Give guests the link yourself."),
+    ),
+    (
+        r"gotta (?:go|run)|(?:have|need|got) to (?:go|run|drop)|leav(?:e|ing)|left|dropp\w+ off|brb"
+        r"|step\w* (?:out|away)",
+        Text("People can leave at any time. Who was there stays in the minutes."),
+    ),
+    (
+        r"pause|break|recess",
+        Text("A meeting cannot be paused. It can be made longer, and a note can tell of the break."),
+    ),
+)
+
+
+def read(call: Call[Session], first: FirstReading) -> Wishes | None:
+    """None: the first answer is as good. Raises WindowNeeded."""
+    if call.seat_or_none is None or len(first.words) > _LONGEST:
+        return None
+    read_also(first.words)
+    text = re.sub(_CALLED, "", " ".join(re.sub(_ID, "", first.words).split()))
+    sentence, is_new = read_sentence(text), first.path == commands.Plan.path or first.name == "meet"
+    meeting = _meeting_meant(call, first.words)
+    is_question = bool(pattern(_QUESTION).search(spelt_out(text))) and not has_any(
+        "how about|what about", text
+    )
+    if meeting is None and re.search(_ID, first.words):
+        return None
+    if meeting is None or (is_new and not _is_about(meeting, text, sentence, is_question=is_question)):
+        is_asked = is_question and not re.search(r"\d", sentence.when)
+        if (is_asked or (has_any(_TO_READ, text) and not sentence.when)) and not first.leads_on:
+            return Wishes(after=show.list_meetings(call, commands.List()).blocks, why=None)
+        if (is_new or (sentence.when and not first.path)) and not _is_planned(first, sentence):
+            values = {"when": sentence.when, "about": sentence.title, "link": sentence.link}
+            values["lasts"] = sentence.minutes
+            raise WindowNeeded(commands.Plan.path, {name: each for name, each in values.items() if each})
+        return None
+    if meeting.about.casefold() in text.casefold():
+        sentence = read_sentence(re.sub(re.escape(meeting.about), "", text, count=1, flags=re.IGNORECASE))
+    talk = Talk(call, meeting, text, sentence)
+    card = show.show(call, commands.Show(meeting=meeting)).blocks
+    if (
+        is_question
+        and (not first.leads_on or is_new or (first.is_slip and " " in text and not first.path))
+        and not talk.has(f"{MOVE}|add|possible|ok")
+    ):
+        return Wishes(after=card, why=None)
+    return _offered(talk, first, card)
+
+
+def _offered(talk: Talk, first: FirstReading, card: tuple[Block, ...]) -> Wishes | None:
+    is_planned = talk.meeting.state == meetings.PLANNED
+    found = [*(before_start(talk) if is_planned else while_running(talk))]
+    wishes = [each for each in found if isinstance(each, Wish)][:_MOST]
+    is_open = all(each.command is commands.Come for each in wishes) and not (first.path and first.leads_on)
+    told = [words for signs, words in _NO_SUCH_THING if is_open and talk.has(signs)]
+    told += [each for each in found if not isinstance(each, Wish)]
+    before, answer = [Paragraph(each) for each in told[:1]], first.answer
+    if first.leads_on and not _is_misread(talk, first, wishes):
+        others = [each for each in wishes if not _is_same(each, first)]
+        return Wishes(others, answer.blocks) if others and isinstance(answer, Reply) else None
+    if isinstance(answer, Reply) and first.path and not first.leads_on and _is_final(first, wishes):
+        return None
+    if wishes or told:
+        return Wishes(wishes, before, card)
+    if talk.has(_TO_READ) or talk.text.endswith("?"):
+        return Wishes(after=card, why=None)
+    if is_planned or first.path:
+        return None
+    return Wishes((talk.wish(commands.Note, in_marks(talk.text), text=talk.text),), after=card)
+
+
+def _is_same(wish: Wish, first: FirstReading) -> bool:
+    edits = (commands.Edit.path, commands.Move.path)
+    return wish.command.path == first.path or (wish.command.path in edits and first.path in edits)
+
+
+def _is_final(first: FirstReading, wishes: list[Wish]) -> bool:
+    """Whether the line was understood, and its refusal says why it cannot be."""
+    assert isinstance(first.answer, Reply)
+    fields = {each.field for each in first.answer.faults}
+    if fields:
+        has_other_date = any(each.given.get("when") not in (None, first.given.get("when")) for each in wishes)
+        return _is_sound(first) and not has_other_date
+    is_refused = first.answer.why in (Why.CONFLICT, Why.NOT_ALLOWED)
+    return is_refused and all(_is_same(each, first) for each in wishes)
+
+
+def _is_misread(talk: Talk, first: FirstReading, wishes: list[Wish]) -> bool:
+    """Whether a window or a question took words for what they are not."""
+    if not wishes:
+        return False
+    if first.path == commands.Plan.path or "replaces" in wishes[0].given:
+        return True
+    if isinstance(first.answer, Reply) and any(each.field in ("who", "") for each in first.answer.faults):
+        return not first.given.get("who", "a")[0].isupper()
+    if first.path == commands.Cancel.path:
+        return not _is_same(wishes[0], first) or talk.has(re.escape(spelt_out(talk.meeting.about or "\0")))
+    if first.path == commands.Come.path:
+        return isinstance(first.answer, Form)
+    if isinstance(first.answer, Reply):  # "Which meeting do you mean?"
+        if first.path == commands.AddTopic.path:
+            return wishes[0].command is not commands.AddTopic or "@" in talk.text
+        return first.path in (commands.Edit.path, commands.Move.path) and not first.answer.faults
+    texts = "several" in wishes[0].given or wishes[0].given.get("text") != first.given.get("text")
+    is_other = not _is_same(wishes[0], first) or not _is_sound(first) or texts
+    return is_other and first.path != commands.Decide.path
+
+
+def _is_planned(first: FirstReading, sentence: Sentence) -> bool:
+    """Whether the first reading of a new meeting is as good as ours."""
+    when = first.given.get("when", "")
+    is_other = not first.leads_on and sentence.when not in ("", when)
+    is_word = re.search(r"\d", sentence.when) and not re.search(r"\d", when)
+    return _is_sound(first) and not is_other and not is_word
+
+
+def _is_sound(first: FirstReading) -> bool:
+    """Whether the first reading has each value of a meeting in its place."""
+    faults = {each.field for each in first.answer.faults} - {"when", "lasts", "link"}
+    about, when = first.given.get("about", ""), first.given.get("when", "")
+    left = read_sentence(about)
+    is_title = f'"{about}"' in first.words or not (
+        left.when or left.link or left.length or left.title != about or "/" in about
+    )
+    if first.path == commands.Plan.path:
+        return (
+            not faults and is_title and bool(times_in(when) or (re.search(r"\d", when) and " " not in when))
+        )
+    is_named = (
+        not about
+        or has_any("title|name|rename|about", first.words)
+        or about in re.findall('"(.+?)"', first.words)
+    )
+    return bool(first.path) and not faults and is_title and is_named
+
+
+def _meeting_meant(call: Call[Session], words: str) -> Meeting | None:
+    if named := re.search(_ID, words):
+        with suppress(Refusal):
+            meeting = show.find(call, named[0].rstrip(":"), is_key=False)
+            return meeting if meeting.state in (meetings.PLANNED, meetings.RUNNING) else None
+        return None
+    ahead = meetings.ahead(call.tx, call.group.id, show.SUGGESTED)
+    return next(
+        (each for each in ahead if each.about and each.about.casefold() in words.casefold()), None
+    ) or next(iter(ahead), None)
+
+
+def _is_about(meeting: Meeting, text: str, sentence: Sentence, *, is_question: bool) -> bool:
+    """Whether a line that could plan a meeting is about this one."""
+    if sentence.when:
+        return has_any(f"{MOVE}|{CANNOT}|{CANCEL}|be there|agenda", text) and not has_any(
+            "another|new|second", text
+        )
+    return is_question or is_talk(text) or text[:1].islower() or bool(sentence.link and not sentence.title)
