@@ -6,16 +6,12 @@ A wish never acts: it is a button, below all that it would do. So a feature may 
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Mapping, Sequence
-from dataclasses import field
-from typing import TypeAlias
+from collections.abc import Callable
 
 from bot.addresses import AccountRef
 from bot.blocks import Block, Button, Buttons, Paragraph, Style
 from bot.boundary import Answer, Form, Reply, Request
-from bot.commands import Command
 from bot.feature import Call, Registry
-from bot.frozen import frozen
 from bot.offers import EDIT, YES
 from bot.parse import drafts
 from bot.parse.command_finder import ROOT
@@ -24,50 +20,8 @@ from bot.parse.synonyms import first_words_meant
 from bot.ports import T
 from bot.ready import PreparedCommand
 from bot.refusals import Why
-from bot.text import Text, Words
-
-
-@frozen
-class FirstReading:
-    """What became of a line. `words`: all behind its first word, the `name`. `path` is empty if it named no command."""
-
-    name: str
-    words: str
-    answer: Answer
-    path: str = ""
-    given: Mapping[str, str] = field(default_factory=dict)
-    is_slip: bool = False
-    """It nearly named a command."""
-
-    @property
-    def leads_on(self) -> bool:
-        """Whether the answer has an idea of its own."""
-        if isinstance(self.answer, Form) or self.answer.why is Why.INCOMPLETE:
-            return True
-        return self.is_slip or any(each.answers for each in self.answer.faults)
-
-
-@frozen
-class Wish:
-    """A command with its values as one would type them. `says` them in words; without that its `label` says all."""
-
-    command: type[Command]
-    given: Mapping[str, str]
-    label: Words | None = None
-    says: Words | None = None
-
-
-@frozen
-class Wishes:
-    """`before` and `after`: what stands around the offers. Without offers it is the answer to a question."""
-
-    offers: Sequence[Wish] = ()
-    before: Sequence[Block] = ()
-    after: Sequence[Block] = ()
-    why: Why | None = Why.INCOMPLETE
-
-
-Reread: TypeAlias = Callable[[Call[T], FirstReading], Wishes | None]
+from bot.text import Text
+from bot.wishes import FirstReading, Wishes
 
 
 def first_reading(
@@ -77,7 +31,7 @@ def first_reading(
     ready: PreparedCommand[T] | None,
     *,
     is_slip: bool,
-) -> tuple[Reread[T], FirstReading] | None:
+) -> tuple[Callable[[Call[T], FirstReading], Wishes | None], FirstReading] | None:
     """Who reads the line once more, and what they get. None: it did something, or no feature would."""
     line = re.fullmatch(rf"(?is)\s*/?(?:{ROOT}\s+)?(\w+)[:,]?\s+(.+)", request.line)
     if line is None or (isinstance(answer, Reply) and answer.why in (None, Why.BUSY, Why.FAULT)):

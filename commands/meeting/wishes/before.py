@@ -12,10 +12,10 @@ from bot.moments import Purpose
 from bot.parse.schedule import moment_in, with_present
 from bot.parse.tokenizer import join_list
 from bot.parse.values import BadValue
-from bot.second_reading import Wish
 from bot.text import At, Text, Words, verbatim
 from bot.text.phrases import labelled, lines
 from bot.text.vocabulary import pattern, spelt_out
+from bot.wishes import Wish
 from commands.meeting import agenda, commands, views
 from commands.meeting.commands import NEW_TIME, Answer
 from commands.meeting.planning import NOT_YOURS, changes
@@ -40,6 +40,12 @@ _RENAME: Final = (
     r"\b(?:re(?:name|title|word)|(?:change|edit|set|update)\b.*?\b(?:title|name))\b.*?\b(?:to|as)\b|\bcall it\b"
     r"|\b(?:should|must) (?:say|read|be called)\b|\b(?:title|name)(?: is| should be|:)?|\brename\b|->|→"
 )
+_WAYS: Final = (
+    ("longer", "extend|more|extra|another|longer|add|over"),
+    ("earlier", r"earl\w+|prepone|forward|up"),
+    ("later", r"later?|back|push\w*|delay\w*|postpone\w*"),
+    ("shorter", "shorter|by"),
+)
 _ROOM: Final = r"\b(?:(?:location|venue|place|where)(?: is| to|:)?|(?=(?:conference |meeting )?room\b)) ?(.+)"
 _TOPIC: Final = (
     r"^.*?\b(?:(?:talk|speak|chat) about|discuss|cover|raise|bring up|go over|(?:item|point|topic|slot"
@@ -55,11 +61,8 @@ _ON_AGENDA: Final = (
 
 
 def before_start(talk: Talk) -> Iterator[Wish | Words]:
-    about_topic = [*_about_topic(talk)]
-    yield from about_topic
-    new_topic = [] if about_topic else [*new_topic(talk)]
-    yield from new_topic
-    if about_topic or new_topic:
+    if of_topics := [*_about_topic(talk)] or [*new_topic(talk)]:
+        yield from of_topics
         return
     answer = Answer.CANNOT if talk.has(CANNOT) else Answer.CAN if talk.has(CAN) else None
     changed = [*edits(talk)] if answer is None or talk.has(MOVE) or talk.sentence.link else []
@@ -85,12 +88,7 @@ def edits(talk: Talk) -> Iterator[Wish]:
     said, meeting = talk.sentence, talk.meeting
     when, lasts = said.when.rpartition(" | ")[2], said.minutes
     if said.length and not when:
-        ways = (
-            ("longer", "extend|more|extra|another|longer|add|over"),
-            ("earlier", "earl\\w+|prepone|forward|up"),
-        )
-        ways += (("later", "late|later|back|push\\w*|delay\\w*|postpone\\w*"), ("shorter", "shorter|by"))
-        way = next((way for way, signs in ways if talk.has(signs) and not talk.has(r"to \d+.*")), "")
+        way = next((way for way, signs in _WAYS if talk.has(signs) and not talk.has(r"to \d+.*")), "")
         when, lasts = (f"{lasts} min {way}", "") if way else ("", lasts)
     if not when and talk.has("(?:start|begin|open)(?: it| the \\w+)?$"):
         when = "now"

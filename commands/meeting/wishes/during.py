@@ -7,10 +7,10 @@ from collections.abc import Iterator
 from typing import Final
 
 from bot.parse.tokenizer import join_list
-from bot.second_reading import Wish
 from bot.text import Text, Words, verbatim
 from bot.text.phrases import labelled, lines
 from bot.text.vocabulary import pattern
+from bot.wishes import Wish
 from commands.meeting import commands
 from commands.meeting.commands import END, Answer
 from commands.meeting.notes import to_strike

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Sequence
 from contextlib import suppress
 from typing import Final
 
@@ -12,9 +13,9 @@ from bot.feature import Call
 from bot.guesses import is_talk
 from bot.parse.word_kinds import times_in
 from bot.refusals import Refusal, Why, WindowNeeded
-from bot.second_reading import FirstReading, Wish, Wishes
-from bot.text import Text
+from bot.text import Text, Words
 from bot.text.vocabulary import pattern, read_also, spelt_out
+from bot.wishes import FirstReading, Wish, Wishes
 from commands.meeting import commands, show
 from commands.meeting.wishes.before import before_start
 from commands.meeting.wishes.during import while_running
@@ -57,8 +58,10 @@ _NO_SUCH_THING: Final = (
         Text("All members are invited, and reminded before it begins. Give guests the link yourself."),
     ),
     (
-        r"gotta (?:go|run)|(?:have|need|got) to (?:go|run|drop)|leav(?:e|ing)|left|dropp\w+ off|brb"
-        r"|step\w* (?:out|away)",
+        (
+            r"gotta (?:go|run)|(?:have|need|got) to (?:go|run|drop)|leav(?:e|ing)|left|dropp\w+ off|brb"
+            r"|step\w* (?:out|away)"
+        ),
         Text("People can leave at any time. Who was there stays in the minutes."),
     ),
     (
@@ -108,9 +111,12 @@ def _offered(talk: Talk, first: FirstReading, card: tuple[Block, ...]) -> Wishes
     found = [*(before_start(talk) if is_planned else while_running(talk))]
     wishes = [each for each in found if isinstance(each, Wish)][:_MOST]
     is_open = all(each.command is commands.Come for each in wishes) and not (first.path and first.leads_on)
-    told = [words for signs, words in _NO_SUCH_THING if is_open and talk.has(signs)]
+    told: list[Words] = [words for signs, words in _NO_SUCH_THING if is_open and talk.has(signs)]
     told += [each for each in found if not isinstance(each, Wish)]
-    before, answer = [Paragraph(each) for each in told[:1]], first.answer
+    answer = first.answer
+    before: Sequence[Block] = [Paragraph(each) for each in told[:1]]
+    if isinstance(answer, Reply) and answer.why is Why.CONFLICT:
+        before = answer.blocks[:1]
     if first.leads_on and not _is_misread(talk, first, wishes):
         others = [each for each in wishes if not _is_same(each, first)]
         return Wishes(others, answer.blocks) if others and isinstance(answer, Reply) else None
@@ -165,7 +171,7 @@ def _is_misread(talk: Talk, first: FirstReading, wishes: list[Wish]) -> bool:
 def _is_planned(first: FirstReading, sentence: Sentence) -> bool:
     """Whether the first reading of a new meeting is as good as ours."""
     when = first.given.get("when", "")
-    is_other = not first.leads_on and sentence.when not in ("", when)
+    is_other = not first.leads_on and sentence.when not in ("", when) and not times_in(when)[1:]
     is_word = re.search(r"\d", sentence.when) and not re.search(r"\d", when)
     return _is_sound(first) and not is_other and not is_word
 

@@ -8,9 +8,9 @@ from typing import Final
 from bot.commands import Command
 from bot.feature import Call
 from bot.frozen import frozen
-from bot.second_reading import Wish
 from bot.text import Text, Words
 from bot.text.vocabulary import pattern, spelt_out
+from bot.wishes import Wish
 from commands.meeting.wishes.sentences import Sentence
 from storage.groups import seats
 from storage.meetings import Meeting
@@ -58,7 +58,7 @@ class Talk:
         return has_any(words, self.text)
 
     def wish(
-        self, command: type[Command], says: Words | None = None, label: Words | None = None, **given: str
+        self, command: type[Command], says: Words | None = None, label: Words | None = None, /, **given: str
     ) -> Wish:
         values = {name: value for name, value in given.items() if value}
         return Wish(command, {"meeting": self.meeting.short, **values}, label, says)
