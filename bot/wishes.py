@@ -30,7 +30,7 @@ class FirstReading:
         """Whether the answer has an idea of its own."""
         if isinstance(self.answer, Form) or self.answer.why is Why.INCOMPLETE:
             return True
-        return self.is_slip or any(each.answers for each in self.answer.faults)
+        return self.is_slip or [bool(each.answers) for each in self.answer.faults] == [True]
 
 
 @frozen

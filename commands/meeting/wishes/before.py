@@ -46,6 +46,11 @@ _WAYS: Final = (
     ("later", r"later?|back|push\w*|delay\w*|postpone\w*"),
     ("shorter", "shorter|by"),
 )
+_ENDS: Final = (
+    r"\b(?:(?:finish|end|stop)\w* (?:it )?(?:at|by)|until|till) (\d\d?(?:[:.]\d\d)? ?(?:[ap]m)?)\b(?<! )"
+)
+_MORNING: Final = 8
+"""No meeting ends before this hour, so `finish at 4` is in the afternoon."""
 _ROOM: Final = r"\b(?:(?:location|venue|place|where)(?: is| to|:)?|(?=(?:conference |meeting )?room\b)) ?(.+)"
 _TOPIC: Final = (
     r"^.*?\b(?:(?:talk|speak|chat) about|discuss|cover|raise|bring up|go over|(?:item|point|topic|slot"
@@ -53,7 +58,7 @@ _TOPIC: Final = (
     r"|(?:add|put|include)(?: (?:an?|another|one more|new))?(?: agenda)?(?: (?:topic|item|point)s?(?: on"
     r"| about| for)?)?"
     r"(?: to (?:the )?agenda)?|(?:{agenda}(?: item)?|{topic}|item|theme|point)s?(?: add)?(?=[:+])"
-    r"|^(?:new )?(?:topic|item)s?)\b[:+]?"
+    r"|^(?:new )?(?:topic|item)s?|(?<=min )topic|(?<=minute )topic)\b[:+]?"
 )
 _ON_AGENDA: Final = (
     r"\b(?:to|on|onto|in|for) (?:the |\w+['’]?s )?(?:agenda|meeting|call|list)\b|\bas an? (?:topic|item)\b"
@@ -69,8 +74,8 @@ def before_start(talk: Talk) -> Iterator[Wish | Words]:
     if talk.has(CANCEL) and not talk.has(r"(?:cancel|remove) (?:me|my)|i .*skip"):
         reason = talk.behind(r"\b(?:{because}(?: of)?|owing to|due to|since)\b|[,#–]| - ")
         meets = views.with_reason(views.meets(talk.meeting, talk.call.group.name), reason)
-        changed.append(
-            talk.wish(commands.Cancel, meets, reason=reason, series="yes" * talk.has("all|series"))
+        changed.insert(
+            0, talk.wish(commands.Cancel, meets, reason=reason, series="yes" * talk.has("all|series"))
         )
     yield from changed if changes(talk.call, talk.meeting) else [NOT_YOURS] * bool(changed)
     if talk.has("speak|floor|hand|queue"):
@@ -90,10 +95,15 @@ def edits(talk: Talk) -> Iterator[Wish]:
     if said.length and not when:
         way = next((way for way, signs in _WAYS if talk.has(signs) and not talk.has(r"to \d+.*")), "")
         when, lasts = (f"{lasts} min {way}", "") if way else ("", lasts)
+    if ends := pattern(_ENDS).search(talk.text):
+        when = f"until {ends[1]}{'pm' if ends[1].isdecimal() and int(ends[1]) < _MORNING else ''}"
     if not when and talk.has("(?:start|begin|open)(?: it| the \\w+)?$"):
         when = "now"
     is_runs = meeting.state == meetings.RUNNING
-    starts = _starts(talk, when) if when and (not is_runs or when.endswith(("longer", "shorter"))) else None
+    if re.search("^until |(?:longer|shorter)$", when):
+        starts: Words | None = verbatim(when)
+    else:
+        starts = _starts(talk, when) if when and not is_runs else None
     about = replaced(talk.text, meeting.about) or trimmed(talk.behind(_RENAME))
     room = pattern(_ROOM).search(talk.text)
     link = said.link or (trimmed(room[1]) if room else "")
@@ -106,7 +116,7 @@ def edits(talk: Talk) -> Iterator[Wish]:
     if changed := [labelled(label, value) for label, value in rows if value]:
         says = lines(views.in_menu(meeting), *changed)
         yield talk.wish(commands.Edit, says, when=when if starts else "", about=about, link=link, lasts=lasts)
-    elif talk.has(MOVE) and not is_runs:
+    elif talk.has(MOVE) and not (is_runs or talk.others):
         yield talk.wish(commands.Edit, None, Text("Edit meeting"), window="yes")
 
 
@@ -115,8 +125,7 @@ def _starts(talk: Talk, when: str) -> Words | None:
     call = talk.call
     with suppress(BadValue):
         at = moment_in(with_present(call, NEW_TIME, when, talk.meeting), call.reader, call.at, Purpose.START)
-        if not when.endswith(("longer", "shorter")):
-            return None if at == talk.meeting.starts_at else Text("{at}", at=At(at))
+        return None if at == talk.meeting.starts_at else Text("{at}", at=At(at))
     return verbatim(when)
 
 
@@ -133,8 +142,10 @@ def new_topic(talk: Talk) -> Iterator[Wish]:
     is_its_day = said.when and _starts(talk, said.when) is None
     topic = quoted_in(talk.text) or (said.rest if is_its_day or not said.when else trimmed(text))
     if topic and not said.link and not talk.has("add me|put me|room"):
-        says = lines(in_marks(topic), verbatim(said.length)) if said.length else in_marks(topic)
-        yield talk.wish(commands.AddTopic, says, text=topic, minutes=said.minutes)
+        says = (
+            lines(in_marks(topic), verbatim(length)) if (length := talk.sentence.length) else in_marks(topic)
+        )
+        yield talk.wish(commands.AddTopic, says, text=topic, minutes=talk.sentence.minutes)
 
 
 def topics_in(talk: Talk) -> list[tuple[int, Topic]]:
@@ -143,7 +154,7 @@ def topics_in(talk: Talk) -> list[tuple[int, Topic]]:
     points = agenda.points(call.registry, call.tx, call.group, talk.meeting, call.at)
     words, found = re.findall(r"\w+", plain), list[tuple[int, int, Topic]]()
     has_numbers = talk.has(
-        r"(?:item|topic|point|number|agend\w+|order|swap|rename|drop|remove|move)\W*(?:is |edit )?\d\d?"
+        r"(?:items?|topics?|points?|number|agend\w+|order|swap|rename|drop|remove|move)\W*(?:is |edit )?\d\d?"
     )
     for number, topic in ((n, each.topic) for n, each in enumerate(points, 1) if each.topic):
         own = re.findall(r"\w{4,}|\b[A-Z]{2,}\b", topic.text)

@@ -51,6 +51,7 @@ _NOTE: Final = (
     r"|minutes))\b(?: that)?"
 )
 _INTO_NOTES: Final = (
+    r"^.*\b(?:(?:write|note|jot|take) (?:\w+ )?down|note|minute|record) that\b(?= \w)|"
     r"(?:please )?(?:put|add|write) (?:that |this |it )?(?:in|into|to) the (?:notes|minutes)"
     r"|for the (?:record|minutes|notes)|note (?:that|this|it)(?: down)?$|^(?:minutes|notes):? add"
     r"|let the record \w+ that"
@@ -113,8 +114,10 @@ def while_running(talk: Talk) -> Iterator[Wish | Words]:
 
 def _leading(talk: Talk) -> Iterator[Wish]:
     """What only who leads it can do."""
-    if (talk.sentence.link and talk.has("link|room|switch\\w*|join")) or (
-        talk.sentence.length and talk.has("extend|more|extra|another|longer|over")
+    if (
+        talk.has(r"(?:until|till) \d\S*")
+        or (talk.sentence.link and talk.has("link|room|switch\\w*|join"))
+        or (talk.sentence.length and talk.has("extend|more|extra|another|longer|over"))
     ):
         yield from edits(talk)
     elif talk.has(_ONWARD):

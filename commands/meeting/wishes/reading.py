@@ -35,10 +35,10 @@ from storage.session import Session
 _MOST, _LONGEST = 3, 600
 """Wishes that are offered, and characters that are read."""
 _ID: Final = r"(?i)\bM-?\d{1,9}\b:?"
-_CALLED: Final = r"(?i)^(?:zakim|rrsagent|convenor|bot|hi|hey|hello|ok|okay)\b[,:]? |^#"
+_CALLED: Final = r"(?i)^(?:zakim|rrsagent|convenor|bot|hi|hey|hello|ok|okay)\b[,:]? |^#|^/meet\w* "
 _QUESTION: Final = (
     r"^(?:{who}|what|when|where|which|how|at what|is|are|did|was|were|has|any\w*|do (?:we|i|you))\b|^q\?|^\w+\?$"
-    r"|\b(?:show|send|see|circulate|give|get|remind) (?:me|us)\b|\blist of\b"
+    r"|\b(?:show|send|see|circulate|give|get|remind) (?:me|us)\b|\blist of\b|\b(?:when|where|who)\?"
 )
 _TO_READ: Final = (
     r"{minutes}|minuets|notes|{agenda}|protocol|summary|recap|details|info|link|queue|participants|attendees|status"
@@ -50,7 +50,10 @@ _NO_SUCH_THING: Final = (
         Text("There is no “maybe”. Choose what is likelier: you can change it until the meeting begins."),
     ),
     (
-        r"(?<!vice )chair\w*|facilitat\w+|host|moderat\w+|scribe|note.?taker|tak\w+ (?:the )?(?:notes|minutes|over)",
+        (
+            r"(?<!vice )chair\w*|facilitat\w+|host|moderat\w+|scribe|note.?taker"
+            r"|tak\w+ (?:the )?(?:notes|minutes|over)|(?:will|to|can) (?:present|lead|run)"
+        ),
         Text("Nobody has to be named. Every facilitator can lead a meeting, and every member can add notes."),
     ),
     (
@@ -84,15 +87,8 @@ def read(call: Call[Session], first: FirstReading) -> Wishes | None:
     )
     if meeting is None and re.search(_ID, first.words):
         return None
-    if meeting is None or (is_new and not _is_about(meeting, text, sentence, is_question=is_question)):
-        is_asked = is_question and not re.search(r"\d", sentence.when)
-        if (is_asked or (has_any(_TO_READ, text) and not sentence.when)) and not first.leads_on:
-            return Wishes(after=show.list_meetings(call, commands.List()).blocks, why=None)
-        if (is_new or (sentence.when and not first.path)) and not _is_planned(first, sentence):
-            values = {"when": sentence.when, "about": sentence.title, "link": sentence.link}
-            values["lasts"] = sentence.minutes
-            raise WindowNeeded(commands.Plan.path, {name: each for name, each in values.items() if each})
-        return None
+    if meeting is None or (is_new and not _is_about(first, text, sentence)):
+        return _without_meeting(call, first, sentence, is_new=is_new, is_question=is_question)
     if meeting.about.casefold() in text.casefold():
         sentence = read_sentence(re.sub(re.escape(meeting.about), "", text, count=1, flags=re.IGNORECASE))
     talk = Talk(call, meeting, text, sentence)
@@ -102,8 +98,49 @@ def read(call: Call[Session], first: FirstReading) -> Wishes | None:
         and (not first.leads_on or is_new or (first.is_slip and " " in text and not first.path))
         and not talk.has(f"{MOVE}|add|possible|ok")
     ):
-        return Wishes(after=card, why=None)
+        return _answered(talk, card)
     return _offered(talk, first, card)
+
+
+def _without_meeting(
+    call: Call[Session], first: FirstReading, sentence: Sentence, *, is_new: bool, is_question: bool
+) -> Wishes | None:
+    """A question is answered by the list. A date is for a new meeting, whose window opens."""
+    is_refused = isinstance(first.answer, Reply) and first.answer.why in (Why.CONFLICT, Why.NOT_ALLOWED)
+    is_asked = not re.search(r"\d", sentence.when) if is_question else not sentence.when
+    if is_asked and (is_question or has_any(_TO_READ, first.words)) and not (first.leads_on or is_refused):
+        if has_any("{minutes}|notes", first.words):
+            return Wishes(after=_latest_minutes(call), why=None)
+        return Wishes(after=show.list_meetings(call, commands.List()).blocks, why=None)
+    if (is_new or (sentence.when and not first.path)) and not _is_planned(first, sentence):
+        given = {
+            "when": sentence.when,
+            "about": sentence.title,
+            "link": sentence.link,
+            "lasts": sentence.minutes,
+        }
+        raise WindowNeeded(commands.Plan.path, {name: each for name, each in given.items() if each})
+    return None
+
+
+def _latest_minutes(call: Call[Session]) -> Sequence[Block]:
+    try:
+        return show.latest(call, commands.Latest()).blocks
+    except Refusal as refusal:
+        return (Paragraph(refusal.text),)
+
+
+def _answered(talk: Talk, card: Sequence[Block]) -> Wishes:
+    """A question. The meeting as it is shown tells nearly all."""
+    is_planned = talk.meeting.state == meetings.PLANNED
+    if talk.has("{minutes}") and not talk.sentence.length and (is_planned or talk.has("last|previous")):
+        return Wishes(after=_latest_minutes(talk.call), why=None)
+    told: list[Words] = []
+    if talk.has("link|url|zoom|dial\\w*|connect\\w*|where") and not talk.meeting.link:
+        told.append(Text("This meeting has no link and no room yet."))
+    if talk.has("{minutes}") and talk.has("sent|posted|published|automatic\\w*"):
+        told.append(Text("The minutes come by themselves when the meeting ends."))
+    return Wishes((), [*map(Paragraph, told)], card, None)
 
 
 def _offered(talk: Talk, first: FirstReading, card: tuple[Block, ...]) -> Wishes | None:
@@ -125,8 +162,8 @@ def _offered(talk: Talk, first: FirstReading, card: tuple[Block, ...]) -> Wishes
     if wishes or told:
         return Wishes(wishes, before, card)
     if talk.has(_TO_READ) or talk.text.endswith("?"):
-        return Wishes(after=card, why=None)
-    if is_planned or first.path:
+        return _answered(talk, card)
+    if is_planned or (first.path and isinstance(answer, Reply) and answer.why is not Why.UNKNOWN_COMMAND):
         return None
     return Wishes((talk.wish(commands.Note, in_marks(talk.text), text=talk.text),), after=card)
 
@@ -208,10 +245,10 @@ def _meeting_meant(call: Call[Session], words: str) -> Meeting | None:
     ) or next(iter(ahead), None)
 
 
-def _is_about(meeting: Meeting, text: str, sentence: Sentence, *, is_question: bool) -> bool:
-    """Whether a line that could plan a meeting is about this one."""
+def _is_about(first: FirstReading, text: str, sentence: Sentence) -> bool:
+    """Whether a line that could plan a meeting is about the one that is there."""
     if sentence.when:
-        return has_any(f"{MOVE}|{CANNOT}|{CANCEL}|be there|agenda", text) and not has_any(
-            "another|new|second", text
-        )
-    return is_question or is_talk(text) or text[:1].islower() or bool(sentence.link and not sentence.title)
+        is_another = has_any("(?:another|new|second|extra) (?:meeting|call|one|session)", text)
+        return has_any(f"{MOVE}|{CANNOT}|{CANCEL}|be there|agenda|topic(?!:)", text) and not is_another
+    is_title = first.name == "meet" and not is_talk(text) and not text[:1].islower()
+    return not is_title or bool(sentence.link and not sentence.title)

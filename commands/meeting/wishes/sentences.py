@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Sequence
+from itertools import groupby
+from operator import itemgetter
 from typing import Final
 
 from bot.frozen import frozen
@@ -35,24 +37,25 @@ _OLD: Final = r"\b(?:{not}|{instead of}|rather than|was|(?:cannot|can['’]?t) (
 _OR: Final = r"\b{or}\b|[|/,;]|^$"
 _NO_TIME: Final = r"(?i)may|(?:a )?second|march|(?:the |our |a )?\w+ly|UTC .*"
 """Alone, these are parts of a title."""
-_WEAK: Final = r"^\D*(?:year|month|week|quarter|spring|summer|autumn|winter|christmas)\D*$|\bthe \D+$"
-"""Beside a whole date it is a part of the title, too: `Year-end plenary`."""
 _RESPELT: Final = (
     (r"-*(?:duration|length|lasts)[:= ]+(\d+)(?= --| \w+[:=]|$)", r"\1 min"),
     (r"(\d+) (more|extra) (min\w*|hours?)", r"\1 \3 \2"),
     (r"\b({sorry}|{actually}|{i mean}t?|make (?:that|it)|wait),? (\d\d?)(?=,|$)", r"\1 \2:00"),
     (r"\(((?:{actually}|{sorry}|{no}|{or}|{i mean})\b[^()]*)\)", r"\1"),
+    (r"(?<![:.\d])(\d\d?)(?= or \d\d?(?: or |,|$))|(?<=\bor )(\d\d?)(?=,|$)", r"\1\2:00"),
+    (r"(?:(?<=\bor )|(?<=sorry )|(?<=that ))([1-6]):00\b(?! ?[ap]m)", r"\1pm"),
     (f'{_LABEL}|"', " "),
 )
 _LITTLE: Final = (
     r"(?:{please}|pls|plz|{thanks}|thank you|thx|kindly|ok|okay|hi|hey|hello|so|um+|{sorry}|{actually}|{i mean}t?|oops"
     r"|wait|no|not|or|and|either|maybe|say|on|at|in|for|from|to|is|of|via|with|around|about|re|sometime|lasting|duration"
-    r"|instead|make (?:that|it)|(?:the |zoom )?link|whichever works|hs|same (?:time|hour)|[^\w\s,]+)"
+    r"|instead|make (?:that|it)|(?:the |zoom )?link(?: tb[acd])?|whichever \w+(?: \w+)?|options|hs|same (?:time|hour)|[^\w\s,]+)"
 )
 _ASKS_FOR_ONE: Final = (
     r"^.*\b(?:set up|schedule|plan|book|arrange|organi[sz]e|convene|create|have|hold|do|need|want|make|put in|find"
-    r"|get (?:\w+ )?together|meet)\b(?: (?:an?|the|us|time|slot|new|meeting|call|for|on)\b)*"
+    r"|get (?:\w+ )?together|meet|invite \w+ to)\b(?: (?:an?|the|us|time|slot|new|meeting|call|for|on)\b)*"
 )
+_PROPOSES: Final = r"\b(?:{we}|let['’]?s|should)\b|^(?:set up|schedule|book|find a)\b"
 _SUBJECT: Final = (
     r"\b(?:{about}|regarding|re:?|(?:to )?(?:discuss|talk about|go over|review)|called|titled) (.+)"
 )
@@ -91,17 +94,22 @@ def read_sentence(text: str) -> Sentence:
         text = pattern(typed).sub(instead, text)
     pieces = [*_pieces(text.split()[:_MOST_WORDS])]
     if any(kind == "time" and re.search(r"\d", words) and not _is_hour(words) for kind, words in pieces):
-        pieces = [
-            ("" if kind == "time" and pattern(_WEAK).search(words) else kind, words) for kind, words in pieces
-        ]
-    rest = " ".join(filter(None, (trimmed(words) for kind, words in pieces if not kind)))
+        # Beside a whole date, another word for a time may be in the title: `Year-end plenary`.
+        for place in range(1, len(pieces), 2):
+            kind, words = pieces[place]
+            if kind == "time" and not re.search(r"\d", words) and trimmed(pieces[place + 1][1]):
+                pieces[place] = "", words
+    runs = (" ".join(words for _, words in run) for kind, run in groupby(pieces, itemgetter(0)) if not kind)
+    rest = [*filter(None, map(trimmed, runs))]
     length = next((words for kind, words in reversed(pieces) if kind == "length"), "")
-    return Sentence(link=link, length=length, when=_when(pieces), rest=rest, title=title or _title(rest))
+    return Sentence(
+        link=link, length=length, when=_when(pieces), rest=" ".join(rest), title=title or _title(rest)
+    )
 
 
 def trimmed(text: str) -> str:
     """Without the signs and little words at its ends."""
-    ends = pattern(rf"^(?:{_LITTLE}(?:[\s,]+|$))+|(?:[\s,]+{_LITTLE})+$")
+    ends = pattern(rf"^(?>{_LITTLE}(?:[\s,]+|$))+|(?>[\s,]+{_LITTLE}(?![^\s,]))+$")
     return ends.sub("", text.strip(_SIGNS)).strip(_SIGNS)
 
 
@@ -159,9 +167,14 @@ def _corrected(first: str, second: str) -> str:
     return next((both for each in kept if read_period(both := f"{each} {second}")), second)
 
 
-def _title(rest: str) -> str:
-    if not (is_talk(rest) or pattern(r"\b(?:{we}|let['’]?s)\b|^(?:set up|schedule|book)\b").search(rest)):
-        return rest
-    subject = pattern(_SUBJECT).search(rest)
-    title = trimmed(subject[1] if subject else pattern(_ASKS_FOR_ONE).sub("", rest))
-    return next((each for each in (title, trimmed(title.partition(",")[0])) if not is_talk(each)), title)
+def _title(parts: Sequence[str]) -> str:
+    """Of the words around the times. Where they are said to somebody, it is what that is about."""
+    whole = " ".join(parts)
+    if not (is_talk(whole) or pattern(_PROPOSES).search(whole)):
+        return whole
+    subjects = (found[1] for each in parts if (found := pattern(_SUBJECT).search(each)))
+    titles = (
+        trimmed(each) for each in (*subjects, *(pattern(_ASKS_FOR_ONE).sub("", each) for each in parts))
+    )
+    title = next(filter(None, titles), "")
+    return trimmed(title.partition(",")[0]) if is_talk(title) else title

@@ -24,7 +24,7 @@ CANNOT: Final = (
     r"|have to skip|{cannot}$"
 )
 CAN: Final = (
-    r"comm?(?:e|ing)|attend\w*|join\w*|assist|particip\w+|be there|see you|{present}|{here}|confirm\w*|{yes}|yep|late"
+    r"comm?(?:e|ing)|attend\w*|join\w*|assist|particip\w+|be there|see you|{present}(?! the)|{here}|confirm\w*|{yes}|yep|late"
     r"|(?:me|i am) (?:in|down|up)|works for me|can make it|arrived|dial+ed in|on the (?:call|phone|line)|👍"
 )
 CANCEL: Final = (
