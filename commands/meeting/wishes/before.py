@@ -71,13 +71,17 @@ def before_start(talk: Talk) -> Iterator[Wish | Words]:
         return
     answer = Answer.CANNOT if talk.has(CANNOT) else Answer.CAN if talk.has(CAN) else None
     changed = [*edits(talk)] if answer is None or talk.has(MOVE) or talk.sentence.link else []
-    if talk.has(CANCEL) and not talk.has(r"(?:cancel|remove) (?:me|my)|i .*skip"):
+    if talk.has(CANCEL) and not talk.has(r"(?:cancel|remove) (?:me|my)|i .*skip|not cancel\w*"):
         reason = talk.behind(r"\b(?:{because}(?: of)?|owing to|due to|since)\b|[,#–]| - ")
         meets = views.with_reason(views.meets(talk.meeting, talk.call.group.name), reason)
         changed.insert(
             0, talk.wish(commands.Cancel, meets, reason=reason, series="yes" * talk.has("all|series"))
         )
-    yield from changed if changes(talk.call, talk.meeting) else [NOT_YOURS] * bool(changed)
+    yield from (
+        changed
+        if changes(talk.call, talk.meeting)
+        else [NOT_YOURS] * bool(changed and talk.has(f"{MOVE}|{CANCEL}|rename|link"))
+    )
     if talk.has("speak|floor|hand|queue"):
         yield Text("People ask to speak once the meeting has begun. Until then, you can add a topic.")
     if answer is not None and not talk.sentence.link:
@@ -90,7 +94,9 @@ def before_start(talk: Talk) -> Iterator[Wish | Words]:
 
 def edits(talk: Talk) -> Iterator[Wish]:
     """One wish with all that the sentence would change."""
-    said, meeting = talk.sentence, talk.meeting
+    meeting = talk.meeting
+    about = replaced(talk.text, meeting.about) or trimmed(talk.behind(_RENAME))
+    said = read_sentence(talk.text.replace(about, "")) if about and about in talk.text else talk.sentence
     when, lasts = said.when.rpartition(" | ")[2], said.minutes
     if said.length and not when:
         way = next((way for way, signs in _WAYS if talk.has(signs) and not talk.has(r"to \d+.*")), "")
@@ -104,7 +110,6 @@ def edits(talk: Talk) -> Iterator[Wish]:
         starts: Words | None = verbatim(when)
     else:
         starts = _starts(talk, when) if when and not is_runs else None
-    about = replaced(talk.text, meeting.about) or trimmed(talk.behind(_RENAME))
     room = pattern(_ROOM).search(talk.text)
     link = said.link or (trimmed(room[1]) if room else "")
     rows = (
@@ -125,7 +130,7 @@ def _starts(talk: Talk, when: str) -> Words | None:
     call = talk.call
     with suppress(BadValue):
         at = moment_in(with_present(call, NEW_TIME, when, talk.meeting), call.reader, call.at, Purpose.START)
-        return None if at == talk.meeting.starts_at else Text("{at}", at=At(at))
+        return None if at == talk.meeting.starts_at or at < call.at else Text("{at}", at=At(at))
     return verbatim(when)
 
 
@@ -179,6 +184,8 @@ def _about_topic(talk: Talk) -> Iterator[Wish]:
             + (talk.has("after|below") and other < number)
             - (talk.has("before|above|ahead") and other > number)
         )
+    elif to := re.search(r"(?i)\bto (?:position |number |slot |#)?(\d\d?)$", talk.text):
+        place = int(to[1])
     elif talk.has("first|top|start|begin\\w*|order|up|then"):
         place = max(1, number - 1) if talk.has("up") and not talk.has("top|first") else 1
     elif talk.has("last|end|bottom|down"):
@@ -197,7 +204,7 @@ def _about_topic(talk: Talk) -> Iterator[Wish]:
         ),
     )
     changed = [labelled(label, value) for label, value in rows if value]
-    if talk.has(REMOVE):
+    if talk.has(f"{REMOVE}|postpone|defer|next (?:meeting|time)"):
         yield talk.wish(commands.RemoveTopic, in_marks(topic.text), topic=topic.text)
     elif changed:
         says, given = lines(in_marks(topic.text), *changed), {"minutes": minutes, "place": str(place or "")}

@@ -28,13 +28,11 @@ from commands.meeting.wishes.talk import (
 )
 
 _END: Final = (
-    r"{end}(?:ed|meeting)?|adjourn\w*|finish\w*|clos(?:e|ed|ing)|wrap\w*|stop|that is (?:it|all)|(?:are"
+    r"^cancel$|{end}(?:ed|meeting)?|adjourn\w*|finish\w*|clos(?:e|ed|ing)|wrap\w*|stop|that is (?:it|all)|(?:are"
     r"|all) done|we.re done"
     r"|is over|bye|thanks (?:all|everyone)|call it a day|conclude\w*"
 )
-_ONWARD: Final = (
-    r"next (?:agend\w+|topic|item|point)|mov(?:e|ing) on|turn to|go (?:on |back )?to|skip|done with|take up"
-)
+_ONWARD: Final = r"(?:end|close|finish\w*) (?:this |the )?(?:topic|item)|next (?:agend\w+|topic|item|point)|mov(?:e|ing) on|turn to|go (?:on |back )?to|skip|done with|take up"
 _FLOOR: Final = r"next|ack|go ahead|floor (?:to|is)|has the floor|over to|your turn|recogni[sz]\w+|give|let"
 _SPEAK: Final = (
     r"spe+a?k\w*|floor|hand|say something|queue|the word|parole|palabra|question|comment|respond|reply|(?:jump|come) in"
@@ -91,9 +89,9 @@ def while_running(talk: Talk) -> Iterator[Wish | Words]:
         leading if is_chair else [Text("Only a facilitator or a coordinator can do this.")] * bool(leading)
     )
     if talk.has(_SPEAK) and not (is_chair and leading):
-        if talk.has(f"{REMOVE}|down|lower|answered|pass"):
+        if talk.has(f"{REMOVE}|down|lower|answered|pass|done"):
             yield talk.wish(commands.Speak, None, Text("Take me off the list"), who="cancel")
-        elif others and not talk.has("{i}|{me}|{my}|respond|reply"):
+        elif others and not talk.has("{i}|{me}|{my}|respond|reply|after|^spe+a?k"):
             yield talk.wish(commands.Speak, None, labelled(Text("Wants to speak:"), others[0]), who=others[0])
         else:
             subject = talk.behind(r"\b(?:{about}|on(?! the list)|re)\b")
@@ -121,7 +119,7 @@ def _leading(talk: Talk) -> Iterator[Wish]:
     ):
         yield from edits(talk)
     elif talk.has(_ONWARD):
-        named = [] if talk.has("next|done with|skip|from") else topics_in(talk)
+        named = [] if talk.has("next|done with|skip(?! to)|from|end|close|finish\\w*") else topics_in(talk)
         for number, topic in named[:1]:
             yield talk.wish(commands.Take, in_marks(topic.text), topic=str(number))
         if not named:
@@ -166,7 +164,9 @@ def _about_note(talk: Talk) -> Iterator[Wish]:
         new = (
             quoted_in(talk.text)
             or new
-            or talk.behind(r"(?:should|must) (?:say|be|read)\b|.*:|\bnote \d+(?: to\b)?|\bto\b|i meant")
+            or talk.behind(
+                r"(?:should|must) (?:say|be|read)\b|.*:|\bnote \d+\b(?! should| must)(?: to\b)?|\bto\b|i meant"
+            )
         )
         if new:
             says = lines(

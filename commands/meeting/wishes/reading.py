@@ -57,7 +57,7 @@ _NO_SUCH_THING: Final = (
         Text("Nobody has to be named. Every facilitator can lead a meeting, and every member can add notes."),
     ),
     (
-        r"invit\w+|remind(?! me)\w*|ping|nudge|notify",
+        r"invit\w+|bring an?|guests?|add <?@\S+|remind(?! me)\w*|ping|nudge|notify",
         Text("All members are invited, and reminded before it begins. Give guests the link yourself."),
     ),
     (
@@ -107,6 +107,9 @@ def _without_meeting(
 ) -> Wishes | None:
     """A question is answered by the list. A date is for a new meeting, whose window opens."""
     is_refused = isinstance(first.answer, Reply) and first.answer.why in (Why.CONFLICT, Why.NOT_ALLOWED)
+    needs_one = (commands.Cancel, commands.AddTopic, commands.Edit, commands.Move)
+    if is_refused and first.path in (each.path for each in needs_one):
+        return Wishes(after=show.list_meetings(call, commands.List()).blocks, why=Why.CONFLICT)
     is_asked = not re.search(r"\d", sentence.when) if is_question else not sentence.when
     if is_asked and (is_question or has_any(_TO_READ, first.words)) and not (first.leads_on or is_refused):
         if has_any("{minutes}|notes", first.words):
@@ -179,7 +182,7 @@ def _is_final(first: FirstReading, wishes: list[Wish]) -> bool:
     fields = {each.field for each in first.answer.faults}
     if fields:
         has_other_date = any(each.given.get("when") not in (None, first.given.get("when")) for each in wishes)
-        return _is_sound(first) and not has_other_date
+        return _is_sound(first) and not has_other_date and all(_is_same(each, first) for each in wishes)
     is_refused = first.answer.why in (Why.CONFLICT, Why.NOT_ALLOWED)
     return is_refused and all(_is_same(each, first) for each in wishes)
 
@@ -194,6 +197,8 @@ def _is_misread(talk: Talk, first: FirstReading, wishes: list[Wish]) -> bool:
         return not first.given.get("who", "a")[0].isupper()
     if first.path == commands.Cancel.path:
         return not _is_same(wishes[0], first) or talk.has(re.escape(spelt_out(talk.meeting.about or "\0")))
+    if first.path == commands.Take.path:
+        return wishes[0].given.get("topic") != commands.END
     if first.path == commands.Come.path:
         return isinstance(first.answer, Form)
     if isinstance(first.answer, Reply):  # "Which meeting do you mean?"

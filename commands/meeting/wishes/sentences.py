@@ -37,7 +37,10 @@ _OLD: Final = r"\b(?:{not}|{instead of}|rather than|was|(?:cannot|can['’]?t) (
 _OR: Final = r"\b{or}\b|[|/,;]|^$"
 _NO_TIME: Final = r"(?i)may|(?:a )?second|march|(?:the |our |a )?\w+ly|UTC .*"
 """Alone, these are parts of a title."""
+_CLOCK: Final = r"(?i)\d[:h]\d\d|\d ?[ap]\.?m|noon|\bat \d|^(?:mon|tue|wed|thu|fri|sat|sun)\w* \d\d?$"
 _RESPELT: Final = (
+    (r"(?<!every )\b([a-z]+day)s (?=\d|at )", r"every \1 "),
+    (r"\bwith(?:(?:,| and)? <?@\S+)+", ""),
     (r"-*(?:duration|length|lasts)[:= ]+(\d+)(?= --| \w+[:=]|$)", r"\1 min"),
     (r"(\d+) (more|extra) (min\w*|hours?)", r"\1 \3 \2"),
     (r"\b({sorry}|{actually}|{i mean}t?|make (?:that|it)|wait),? (\d\d?)(?=,|$)", r"\1 \2:00"),
@@ -49,7 +52,8 @@ _RESPELT: Final = (
 _LITTLE: Final = (
     r"(?:{please}|pls|plz|{thanks}|thank you|thx|kindly|ok|okay|hi|hey|hello|so|um+|{sorry}|{actually}|{i mean}t?|oops"
     r"|wait|no|not|or|and|either|maybe|say|on|at|in|for|from|to|is|of|via|with|around|about|re|sometime|lasting|duration"
-    r"|instead|make (?:that|it)|(?:the |zoom )?link(?: tb[acd])?|whichever \w+(?: \w+)?|options|hs|same (?:time|hour)|[^\w\s,]+)"
+    r"|instead|make (?:that|it)|(?:the |zoom )?link(?: tb[acd])?|whichever \w+(?: \w+)?"
+    r"|options|hs|same (?:time|hour)|[^\w\s,]+)"
 )
 _ASKS_FOR_ONE: Final = (
     r"^.*\b(?:set up|schedule|plan|book|arrange|organi[sz]e|convene|create|have|hold|do|need|want|make|put in|find"
@@ -145,13 +149,20 @@ def _when(pieces: Sequence[tuple[str, str]]) -> str:
             continue
         last = times[-1] if times else ""
         is_choice = pattern(r"\b{or}\b|[|/]").search(between)
-        if last and not is_choice and _is_hour(last) != _is_hour(time) and read_period(f"{last} {time}"):
+        if last and not is_choice and _completes(last, time):
             times[-1] = f"{last} {time}"
         elif last and pattern(_TAKEN_BACK).search(between):
             times[-1] = _corrected(last, time)
         elif not last or pattern(_OR).search(between):
             times.append(time)
     return " | ".join(times)
+
+
+def _completes(first: str, second: str) -> bool:
+    """Whether one is only a day, and the other only an hour."""
+    day, hour = (second, first) if _is_hour(first) else (first, second)
+    is_day = not _is_hour(day) and not re.search(_CLOCK, day)
+    return is_day and _is_hour(hour) and read_period(f"{first} {second}") is not None
 
 
 def _is_hour(time: str) -> bool:
@@ -163,8 +174,7 @@ def _corrected(first: str, second: str) -> str:
     """The second, with the day or the hour of the first."""
     words = first.split()
     parts = (" ".join(part) for cut in range(len(words), 0, -1) for part in (words[:cut], words[-cut:]))
-    kept = (each for each in parts if is_date(each) and _is_hour(each) != _is_hour(second))
-    return next((both for each in kept if read_period(both := f"{each} {second}")), second)
+    return next((f"{each} {second}" for each in parts if is_date(each) and _completes(each, second)), second)
 
 
 def _title(parts: Sequence[str]) -> str:

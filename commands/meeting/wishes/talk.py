@@ -24,14 +24,15 @@ CANNOT: Final = (
     r"|have to skip|{cannot}$"
 )
 CAN: Final = (
-    r"comm?(?:e|ing)|attend\w*|join\w*|assist|particip\w+|be there|see you|{present}(?! the)|{here}|confirm\w*|{yes}|yep|late"
+    r"comm?(?:e|ing)|attend\w*|join\w*|assist|particip\w+|be there|see you|{present}(?! the)"
+    r"|{here}|confirm\w*|{yes}|yep|late"
     r"|(?:me|i am) (?:in|down|up)|works for me|can make it|arrived|dial+ed in|on the (?:call|phone|line)|👍"
 )
 CANCEL: Final = (
     r"{cancel}\w*|call\w* (?:\w+ )?off|is off|scrap|not happening|no (?:meeting|call)|skip|{delete}|kill"
 )
 MOVE: Final = (
-    r"{move}d?|mv|p(?:ost|re)pone\w*|resched\w+|push\w*|shift\w*|delay\w*|bump\w*|bring|chang\w+|{edit}|instead"
+    r"{move}d?|mv|p(?:ost|re)pone\w*|resched\w+|push\w*|shift\w*|delay\w*|bump\w*|bring (?:it|forward)|chang\w+|{edit}|instead"
     r"|{later}|{earlier}|make it|is now|now at|new time|should be|wrong"
 )
 REMOVE: Final = (
@@ -39,6 +40,7 @@ REMOVE: Final = (
     r"|off|no longer|never ?mind|nvm|forget|undo|skip|not need\w*|agenda-"
 )
 _SWAPS: Final = (
+    r"(?:change|replace) (?P<old>\w+) (?:to|with) (?P<new>\w+)(?: in .*)?$",
     r"\bs/(?P<old>[^/]+)/(?P<new>[^/]*)",
     r"\b(?P<new>[A-Z][a-z]+)\b[^A-Z]* not (?P<old>[A-Z]\w+)",
     r"(?P<new>\w+),? not (?P<old>\w+)",
