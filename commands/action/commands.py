@@ -16,6 +16,7 @@ from bot.commands import (
     Scope,
     Shortcut,
     Whole,
+    Wording,
 )
 from bot.text import Text
 from commands.action.rules import Status
@@ -51,7 +52,12 @@ class Add(Command):
     example = Text('/action add "Draft the summary" who:@ben due:friday')
     shortcut = Shortcut(name=Text("Make action"), about=Text("Make this message an action"), message="text")
 
-    text: Annotated[str, Line(about=Text("what is to be done"), label=Text("What needs to be done?"))]
+    text: Annotated[
+        str,
+        Line(
+            about=Text("what is to be done"), label=Text("What needs to be done?"), wording=Wording.SENTENCE
+        ),
+    ]
     who: Annotated[
         Owners | Receiver | None,
         Record(

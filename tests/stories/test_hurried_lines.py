@@ -91,4 +91,4 @@ async def test_words_that_we_do_not_understand_wait_in_the_window_of_a_button(wo
     ana, ben, *_ = await four(world)
     await ana.says("/meet friday 14:00")
     await ben.says("/meeting Could we talk about the website")
-    assert "Could we talk about the website" in (await ben.presses("Add topic")).text
+    assert "On the agenda: the website" in (await ben.presses("Add topic")).text

@@ -32,7 +32,10 @@ _END: Final = (
     r"|all) done|we.re done"
     r"|is over|bye|thanks (?:all|everyone)|call it a day|conclude\w*"
 )
-_ONWARD: Final = r"(?:end|close|finish\w*) (?:this |the )?(?:topic|item)|next (?:agend\w+|topic|item|point)|mov(?:e|ing) on|turn to|go (?:on |back )?to|skip|done with|take up"
+_ONWARD: Final = (
+    r"(?:end|close|finish\w*) (?:this |the )?(?:topic|item)|next (?:agend\w+"
+    r"|topic|item|point)|mov(?:e|ing) on|turn to|go (?:on |back )?to|skip|done with|take up"
+)
 _FLOOR: Final = r"next|ack|go ahead|floor (?:to|is)|has the floor|over to|your turn|recogni[sz]\w+|give|let"
 _SPEAK: Final = (
     r"spe+a?k\w*|floor|hand|say something|queue|the word|parole|palabra|question|comment|respond|reply|(?:jump|come) in"
@@ -130,7 +133,7 @@ def _leading(talk: Talk) -> Iterator[Wish]:
         who = "".join(talk.others[:1])
         if who or talk.has("next"):
             label = (
-                Text("{title}: {things}", title=Text("Next speaker"), things=who)
+                Text("{name} is next.", name=who)
                 if who
                 else Text("Next speaker")
             )

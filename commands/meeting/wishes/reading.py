@@ -213,7 +213,10 @@ def _is_misread(talk: Talk, first: FirstReading, wishes: list[Wish]) -> bool:
 def _is_planned(first: FirstReading, sentence: Sentence) -> bool:
     """Whether the first reading of a new meeting is as good as ours."""
     when = first.given.get("when", "")
-    is_other = not first.leads_on and sentence.when not in ("", when) and not times_in(when)[1:]
+    if first.leads_on and isinstance(first.answer, Reply) and not (sentence.title or sentence.link):
+        return True  # It has a button for each time.
+    is_unread = any(each.field == "when" for each in first.answer.faults)
+    is_other = is_unread and not first.leads_on and sentence.when not in ("", when) and not times_in(when)[1:]
     is_word = re.search(r"\d", sentence.when) and not re.search(r"\d", when)
     return _is_sound(first) and not is_other and not is_word
 

@@ -32,7 +32,8 @@ CANCEL: Final = (
     r"{cancel}\w*|call\w* (?:\w+ )?off|is off|scrap|not happening|no (?:meeting|call)|skip|{delete}|kill"
 )
 MOVE: Final = (
-    r"{move}d?|mv|p(?:ost|re)pone\w*|resched\w+|push\w*|shift\w*|delay\w*|bump\w*|bring (?:it|forward)|chang\w+|{edit}|instead"
+    r"{move}d?|mv|p(?:ost|re)pone\w*|resched\w+|push\w*|shift\w*|delay\w*|bump\w*|bring (?:it"
+    r"|forward)|chang\w+|{edit}|instead"
     r"|{later}|{earlier}|make it|is now|now at|new time|should be|wrong"
 )
 REMOVE: Final = (
