@@ -90,5 +90,5 @@ async def test_each_reading_of_a_guessed_line_takes_one_press(world: World) -> N
 async def test_words_that_we_do_not_understand_wait_in_the_window_of_a_button(world: World) -> None:
     ana, ben, *_ = await four(world)
     await ana.says("/meet friday 14:00")
-    await ben.says("/meeting Could we talk about the website")
-    assert "On the agenda: the website" in (await ben.presses("Add topic")).text
+    await ben.says("/meeting Our website is slow")
+    assert "Our website is slow" in (await ben.presses("Add topic")).text

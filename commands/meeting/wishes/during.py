@@ -132,11 +132,7 @@ def _leading(talk: Talk) -> Iterator[Wish]:
     elif talk.has(_FLOOR) and not talk.has("{i}|{me}|{my}"):
         who = "".join(talk.others[:1])
         if who or talk.has("next"):
-            label = (
-                Text("{name} is next.", name=who)
-                if who
-                else Text("Next speaker")
-            )
+            label = Text("{name} is next.", name=who) if who else Text("Next speaker")
             yield talk.wish(commands.Next, None, label, who=who)
 
 
