@@ -146,7 +146,7 @@ def new_topic(talk: Talk) -> Iterator[Wish]:
     said = read_sentence(re.sub(r"(?:\b(?:for|from|by) )?(?<!\S)<?@\S+", "", text))
     is_its_day = said.when and _starts(talk, said.when) is None
     topic = quoted_in(talk.text) or (said.rest if is_its_day or not said.when else trimmed(text))
-    if topic and not said.link and not talk.has("add me|put me|room"):
+    if text and topic and not said.link and not talk.has("add me|put me|room"):
         says = (
             lines(in_marks(topic), verbatim(length)) if (length := talk.sentence.length) else in_marks(topic)
         )
