@@ -19,7 +19,6 @@ from bot.parse.spec import spec_of
 from bot.parse.synonyms import first_words_meant
 from bot.ports import T
 from bot.ready import PreparedCommand
-from bot.refusals import Why
 from bot.text import Text
 from bot.wishes import FirstReading, Wishes
 
@@ -32,9 +31,9 @@ def first_reading(
     *,
     is_slip: bool,
 ) -> tuple[Callable[[Call[T], FirstReading], Wishes | None], FirstReading] | None:
-    """Who reads the line once more, and what they get. None: it did something, or no feature would."""
+    """Who reads the line once more, and what they get. None: no feature would."""
     line = re.fullmatch(rf"(?is)\s*/?(?:{ROOT}\s+)?(\w+)[:,]?\s+(.+)", request.line)
-    if line is None or (isinstance(answer, Reply) and answer.why in (None, Why.BUSY, Why.FAULT)):
+    if line is None:
         return None
     name = first_words_meant(line[1]) or line[1].casefold()
     makes = (each.command.makes for each in registry.commands.values() if each.command.short == name)

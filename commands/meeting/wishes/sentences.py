@@ -18,7 +18,8 @@ from bot.parse.word_kinds import LONGEST_DATE, MARKS
 from bot.text.vocabulary import pattern
 
 _SIGNS: Final = f'{MARKS}.!?"“”«»#|/=\n'
-_MOST_WORDS: Final = 40
+_MOST_WORDS, _LOOK_AHEAD = 40, 5
+"""Words that are read, and words that a date may need to be whole again. Each try costs time."""
 LINK: Final = r"(?i)<?((?:https?://|www\.|(?:[\w-]+\.)+[a-z]{2,}/)[^\s|>]*[^\s|>.,;)])\S*"
 _TITLE: Final = r"(?:\b(?:topic|title|subject|about|name)[:=]|(?:--|—)(?:topic|title|about|name)\b) ?"
 _LABEL: Final = (
@@ -121,13 +122,17 @@ def _pieces(words: Sequence[str]) -> Iterator[tuple[str, str]]:
     """Each "time" and "length", and the words between them, which have no kind."""
     place = start = 0
     while place < len(words):
-        for end in range(min(len(words), place + LONGEST_DATE), place, -1):
-            if kind := _kind(phrase := " ".join(words[place:end]).strip(_SIGNS.replace("-", ""))):
-                yield "", " ".join(words[start:place])
-                yield kind, phrase
-                place, start = end - 1, end
+        found, end = None, place
+        for last in range(place + 1, min(len(words), place + LONGEST_DATE) + 1):
+            if last - end > _LOOK_AHEAD:
                 break
-        place += 1
+            if kind := _kind(phrase := " ".join(words[place:last]).strip(_SIGNS.replace("-", ""))):
+                found, end = (kind, phrase), last
+        if found:
+            yield "", " ".join(words[start:place])
+            yield found
+            start = end
+        place = max(end, place + 1)
     yield "", " ".join(words[start:])
 
 
