@@ -150,9 +150,11 @@ def room_of_organisations(election: Election, staying: Iterable[seats.MemberSeat
 
 def holders(tx: Session, election: Election, but: Iterable[seats.MemberSeat] = ()) -> list[seats.MemberSeat]:
     """Who has a place that counts for their organisation. Nobody, where there is no limit."""
-    everybody = seats.sitting(tx, election.group_id) if election.per_organisation else ()
+    everybody = (
+        seats.with_role(tx, election.group_id, election.gives.value) if election.per_organisation else ()
+    )
     left_out = {seat.number for seat in but}
-    return [seat for seat in everybody if seat.role is election.gives and seat.number not in left_out]
+    return [seat for seat in everybody if seat.number not in left_out]
 
 
 # Who stands

@@ -44,8 +44,7 @@ def _open_vote(call: Call[Session], asked: PollBase, election: Election) -> None
     if not standing:
         more = views.again_button(asked, Text("More time"))
         raise Refusal(Text("Nobody stood. Give people more time."), buttons=(more,))
-    held = {seat.number: seat for seat in seats.sitting(tx, election.group_id)}
-    people = [held[each.participant] for each in standing]
+    people = [seat for each in standing if (seat := seats.by_number(tx, election.group_id, each.participant))]
     closes = names.vote_closes(tx, call.group, asked.opens_at, asked.closes_at, call.at)
     ending = names.ending(tx, election, closes)
     limits = [*_crowded(election, people, names.holders(tx, election, but=ending))]

@@ -55,7 +55,7 @@ def invite_again(call: Call[Session], command: Invite) -> Reply:
         raise Refusal(
             Text("{name} gets no more e-mails at this address. Do you know another one?", name=seat.name)
         )
-    invitations.send(call.tx, seat, Invitation.REMINDED, call.at)
+    invitations.send(call.tx, seat.id, Invitation.REMINDED, call.at)
     return views.invited_again(seat.name)
 
 

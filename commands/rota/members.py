@@ -31,7 +31,7 @@ def must_run(call: Call[Session], rota: Rota) -> None:
 
 def member_of(call: Call[Session], rota_id: int, number: int) -> Member:
     """A member who could have a turn. Raises Refusal for observers, staff, and members without a stakeholder group."""
-    member = pools.members(call.tx, rotas.by_id(call.tx, rota_id), call.at).get(number)
+    member = pools.member(call.tx, rotas.by_id(call.tx, rota_id), call.at, number)
     if member is not None:
         return member
     if groups.open_stakeholders(call.tx, call.group.id):
@@ -155,9 +155,10 @@ def note_absences(call: Call[Session], turn: Turn) -> None:
     """Marks those who have the running turn and are away for more than a day: the backup can take over."""
     if turn.state != State.RUNNING:
         return
-    members = pools.members(call.tx, rotas.by_id(call.tx, turn.rota_id), call.at)
+    rota = rotas.by_id(call.tx, turn.rota_id)
     for holder in turn.holders:
-        away = members[holder.participant].away if holder.participant in members else ()
+        member = pools.member(call.tx, rota, call.at, holder.participant)
+        away = member.away if member else ()
         is_away = any(since <= call.at < until - DAY for since, until in away)
         if is_away != (holder.state == HolderState.AWAY):
             state = HolderState.AWAY if is_away else HolderState.CONFIRMED

@@ -96,26 +96,28 @@ def takes_part(rota: Rota, member: Member) -> bool:
     return not member.out and (not rota.pool or member.stakeholder in rotas.numbers(rota.pool))
 
 
-def read_state(tx: Session, rota: Rota, at: datetime) -> RotationState:
+def read_state(
+    tx: Session, rota: Rota, at: datetime, members: dict[int, Member] | None = None
+) -> RotationState:
     """The rotation as it is now; one that is not stored yet has id 0."""
     elsewhere = [
         turn
         for turn in turns.ending_after(tx, rota.group_id, at)
         if turn.rota_id != rota.id and (turn.is_ahead or turn.state == State.RUNNING)
     ]
-    members = pools.members(tx, rota, at)
+    members = members or pools.members(tx, rota, at)
     return RotationState(rota, members, turns.of_rota(tx, rota.id), elsewhere)
 
 
-def update_turns(call: Call[Session], rota_id: int) -> None:
-    """Brings the turns ahead up to date."""
+def update_turns(call: Call[Session], rota_id: int, members: dict[int, Member] | None = None) -> None:
+    """Brings the turns ahead up to date. Who does it twice gives the `members`: reading thousands takes long."""
     rota = rotas.by_id(call.tx, rota_id)
     if rota.ended:
         return
     _write_dates(call, rota)
-    state = read_state(call.tx, rota, call.at)
+    state = read_state(call.tx, rota, call.at, members)
     if _remove_absent(call, state):
-        state = read_state(call.tx, rota, call.at)
+        state = read_state(call.tx, rota, call.at, state.members)
     for turn, new in zip(state.ahead, state.plan(), strict=True):
         _assign(call, turn, new)
     for turn in state.turns:

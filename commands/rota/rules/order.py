@@ -10,12 +10,13 @@ at that time serve only if nobody else can."""
 
 from __future__ import annotations
 
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Callable, Collection, Hashable, Iterable, Mapping, Sequence
 from datetime import UTC, datetime
 from enum import StrEnum
 from fractions import Fraction
 from hashlib import sha256
+from itertools import chain
 from typing import Any, NamedTuple, TypeVar
 
 from bot.frozen import frozen
@@ -25,6 +26,8 @@ K = TypeVar("K")
 Key = TypeVar("Key", bound=Hashable)
 Served = tuple[datetime, Participant]
 """When a turn began, and one who had it."""
+Able = Mapping[int, frozenset[int]]
+"""The numbers of those who can serve, by stakeholder group. Groups without any are left out."""
 _NEVER = datetime.min.replace(tzinfo=UTC)
 
 
@@ -111,14 +114,32 @@ class _Around:
     busy: list[frozenset[int]]
 
 
+class _Pool:
+    """The people of a stakeholder group, or of one region in it."""
+
+    def __init__(self, members: Iterable[Member]) -> None:
+        self.joined = {each.number: each.since for each in members}
+        self.numbers = frozenset(self.joined)
+        self.since = min(self.joined.values())
+
+
 class _Order:
-    """Those who take part, by stakeholder group. They may be thousands."""
+    """Those who take part, by stakeholder group. They may be thousands, so a turn only handles sets of numbers."""
 
     def __init__(self, people: Iterable[Member], terms: Terms) -> None:
         self._terms = terms
-        self._members: dict[int, list[Member]] = {}
+        self._absent: list[Member] = []
+        members = defaultdict[int, defaultdict[str, list[Member]]](lambda: defaultdict(list))
         for person in people:
-            self._members.setdefault(person.stakeholder, []).append(person)
+            members[person.stakeholder][person.region].append(person)
+            if person.away:
+                self._absent.append(person)
+        self._groups = {group: _Pool(chain(*regions.values())) for group, regions in members.items()}
+        self._regions = {
+            group: {region: _Pool(theirs) for region, theirs in regions.items()}
+            for group, regions in members.items()
+        }
+        self._by_lot: dict[_Pool, list[int]] = {}
 
     def assign(self, turn: FutureTurn, around: _Around) -> Assignment:
         holders = list(turn.holders) if turn.settled else []
@@ -127,64 +148,47 @@ class _Order:
             person = self._next(turn.starts, able, turn.busy, around, holders)
             if person is None:
                 break
-            holders.append(person.held)
+            holders.append(person)
         return Assignment(tuple(holders), self._deputy(turn, around, holders) if holders else 0)
 
     def _deputy(self, turn: FutureTurn, around: _Around, holders: Sequence[Participant]) -> int:
         """Of another stakeholder group than the holders, if several take part. The backup who was named stays, while
         they can serve."""
-        able = self._able(turn, holders, without=_groups(holders) if len(self._members) > 1 else ())
-        if turn.settled and any(each.number == turn.deputy for people in able.values() for each in people):
+        able = self._able(turn, holders, without=_groups(holders) if len(self._groups) > 1 else ())
+        if turn.settled and any(turn.deputy in people for people in able.values()):
             return turn.deputy
         person = self._next(turn.starts, able, turn.busy | turn.backups, around, holders)
         return person.number if person else 0
 
-    def _able(
-        self, turn: FutureTurn, beside: Sequence[Participant], without: Collection[int] = ()
-    ) -> dict[int, list[Member]]:
-        """People who can have the turn besides its holders, by stakeholder group."""
-        unable = turn.barred | {holder.number for holder in beside}
-        able: dict[int, list[Member]] = {}
-        for group, members in self._members.items():
-            for each in members if group not in without else ():
-                if each.number not in unable and each.away_until(turn.starts) is None:
-                    able.setdefault(group, []).append(each)
-        return able
+    def _able(self, turn: FutureTurn, beside: Sequence[Participant], without: Collection[int] = ()) -> Able:
+        """People who can have the turn besides its holders."""
+        away = {each.number for each in self._absent if each.away_until(turn.starts)}
+        asked = {group: pool.numbers for group, pool in self._groups.items() if group not in without}
+        return _without(asked, turn.barred | away | {holder.number for holder in beside})
 
     def _next(
         self,
         starts: datetime,
-        able: dict[int, list[Member]],
-        busy: Collection[int],
+        able: Able,
+        busy: frozenset[int],
         around: _Around,
         beside: Sequence[Participant],
-    ) -> Member | None:
+    ) -> Participant | None:
         """The first in the order of those who can. Busy people are taken only if nobody else can."""
-        free = {group: [each for each in people if each.number not in busy] for group, people in able.items()}
-        able = {group: people for group, people in free.items() if people} or able
+        able = _without(able, busy) or able
         if not able:
             return None
         served = [*around.served, *((starts, holder) for holder in beside)]
         group = self._group(able, around, _groups(beside), served)
         own = [(at, holder) for at, holder in served if holder.stakeholder == group]
-        members = self._region(able[group], own)
-        level = levels(
-            {each.number: each.since for each in self._members[group]},
-            [(at, holder.number) for at, holder in own],
-        )
-        return _first(
-            members,
-            lambda each: level[each.number],
-            lambda each: self._lot(f"participant {each.number}", [each]),
-        )
+        region = self._region(group, able[group], own)
+        return Participant(self._person(group, region, able[group], own), group, region)
 
-    def _group(
-        self, able: Mapping[int, list[Member]], around: _Around, taken: frozenset[int], served: list[Served]
-    ) -> int:
-        members = self._members
-        weights = {group: len(people) for group, people in members.items()}
+    def _group(self, able: Able, around: _Around, taken: frozenset[int], served: list[Served]) -> int:
+        pools = self._groups
+        weights = {group: len(pool.numbers) for group, pool in pools.items()}
         level = levels(
-            {group: min(each.since for each in people) for group, people in members.items()},
+            {group: pool.since for group, pool in pools.items()},
             [(at, holder.stakeholder) for at, holder in served],
             weights if self._terms.share is Share.MEMBERS else {},
         )
@@ -196,37 +200,49 @@ class _Order:
         free = _least(free, lambda group: level[group][0])
         free = _least(free, lambda group: _next_chance_lost(able[group], around.busy))
         return _first(
-            free, level.__getitem__, lambda group: self._lot(f"stakeholder {group}", members[group])
+            free, level.__getitem__, lambda group: self._lot(f"stakeholder {group}", pools[group].numbers)
         )
 
-    def _region(self, able: list[Member], served: list[Served]) -> list[Member]:
-        """Those of the region whose turn it is in their stakeholder group."""
-        regions: dict[str, list[Member]] = {}
-        for each in self._members[able[0].stakeholder]:
-            regions.setdefault(each.region, []).append(each)
-        if len(regions) == 1:
-            return able
-        since = {region: min(each.since for each in people) for region, people in regions.items()}
+    def _region(self, group: int, able: frozenset[int], served: list[Served]) -> str:
+        """The region whose turn it is in a stakeholder group."""
+        pools = self._regions[group]
+        since = {region: pool.since for region, pool in pools.items()}
         level = levels(since, [(at, holder.region) for at, holder in served])
-        free = sorted({each.region for each in able})
-        chosen = _first(
-            free, level.__getitem__, lambda region: self._lot(f"region {region}", regions[region])
+        free = [region for region, pool in pools.items() if not able.isdisjoint(pool.numbers)]
+        return _first(
+            free, level.__getitem__, lambda region: self._lot(f"region {region}", pools[region].numbers)
         )
-        return [each for each in able if each.region == chosen]
 
-    def _lot(self, name: str, members: Iterable[Member]) -> tuple[int, str]:
+    def _person(self, group: int, region: str, able: frozenset[int], served: list[Served]) -> int:
+        """The person whose turn it is in a region."""
+        pool = self._regions[group][region]
+        if pool not in self._by_lot:
+            self._by_lot[pool] = sorted(
+                pool.numbers, key=lambda each: self._lot(f"participant {each}", (each,))
+            )
+        by_lot, have_served = self._by_lot[pool], {holder.number for _, holder in served}
+        # Who never served is at the lowest level. So a large pool needs no count.
+        if first := next((each for each in by_lot if each in able and each not in have_served), 0):
+            return first
+        level = levels(self._groups[group].joined, [(at, holder.number) for at, holder in served])
+        return min((each for each in by_lot if each in able), key=level.__getitem__)
+
+    def _lot(self, name: str, numbers: Collection[int]) -> tuple[int, bytes]:
         """Where chance puts them: as the draw did with the first of them, else by the seed. Anybody can work it out."""
-        drawn = self._terms.drawn
-        places = (drawn.index(each.number) for each in members if each.number in drawn)
-        place = min(places, default=len(drawn))
-        return place, "" if place < len(drawn) else sha256(f"{self._terms.seed}|{name}".encode()).hexdigest()
+        for place, number in enumerate(self._terms.drawn):
+            if number in numbers:
+                return place, b""
+        return len(self._terms.drawn), sha256(f"{self._terms.seed}|{name}".encode()).digest()
 
 
-def _next_chance_lost(able: Sequence[Member], busy: Sequence[Collection[int]]) -> int:
+def _without(able: Able, numbers: frozenset[int]) -> Able:
+    return {group: left for group, people in able.items() if (left := people - numbers)}
+
+
+def _next_chance_lost(able: frozenset[int], busy: Sequence[frozenset[int]]) -> int:
     """How many turns from now all of them are busy. The group that is busy first is served first: else the last one of
     a round would be left with two roles."""
-    lost = (place for place, then in enumerate(busy) if then and all(each.number in then for each in able))
-    return next(lost, len(busy))
+    return next((place for place, then in enumerate(busy) if able <= then), len(busy))
 
 
 def levels(
