@@ -321,7 +321,10 @@ def away(date: ShortDate, reader: Reader) -> str:
     if reader.now is None or isinstance(date, At | Day):
         return ""
     if isinstance(date, When):
-        return _distance(date.at - reader.now, reader)
+        delta = date.at - reader.now
+        if abs(delta) >= _COUNTED_IN_DAYS:
+            delta = on_clock(date.at, reader)[0].date() - on_clock(reader.now, reader)[0].date()
+        return _distance(delta, reader)
     days = day_of(date, reader).date() - on_clock(reader.now, reader)[0].date()
     return _distance(days, reader) if days else write(_TODAY, reader, _PLAIN)
 
@@ -358,6 +361,8 @@ def _distance(delta: timedelta, reader: Reader) -> str:
     return catalog.distance(delta, reader.language)
 
 
+_COUNTED_IN_DAYS = timedelta(days=3)
+"""From there on people count by the calendar: Tuesday morning to Tuesday evening is 7 days, not 8."""
 _NOW = Text("now")
 _TODAY = Text("today")
 

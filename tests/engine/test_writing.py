@@ -88,6 +88,7 @@ def test_each_kind_of_argument(value: Arg, english: str, french: str) -> None:
         (timedelta(hours=36), "in 36 hours", "dans 36 heures"),
         (timedelta(days=3), "in 3 days", "dans 3 jours"),
         (timedelta(days=2) - timedelta(seconds=1), "in 2 days", "dans 2 jours"),
+        (timedelta(days=7, hours=13), "in 7 days", "dans 7 jours"),
         (timedelta(days=30), "in 30 days", "dans 30 jours"),
         (timedelta(days=365), "in 1 year", "dans 1 an"),
         (timedelta(days=500), "in 500 days", "dans 500 jours"),

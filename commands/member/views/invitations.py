@@ -107,7 +107,7 @@ def _described(each: Invited) -> Words:
 
 
 def _table(invited: Sequence[Invited]) -> Table:
-    """Organisations and terms have a column only where the list has some."""
+    """Roles, organisations and terms have a column only where the list has some."""
     wishes = [each.wish for each in invited]
     columns: dict[Words, list[Words]] = {
         Text("Name"): [verbatim(each.name) for each in invited],
@@ -115,13 +115,14 @@ def _table(invited: Sequence[Invited]) -> Table:
         Text("Stakeholder group"): [
             stakeholder_words(each.stakeholder.name if each.stakeholder else "") for each in wishes
         ],
-        Text("Role"): [
+    }
+    if any(each.role is not Role.MEMBER for each in wishes):
+        columns[Text("Role")] = [
             role_words(each.role)
             if each.role is Role.MEMBER
             else Text("{role}", role=Bold(role_words(each.role)))
             for each in wishes
-        ],
-    }
+        ]
     if any(each.affiliation for each in wishes):
         columns[Text("Organisation")] = [verbatim(each.affiliation) for each in wishes]
     if any(each.until for each in wishes):
