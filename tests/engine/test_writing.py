@@ -30,7 +30,7 @@ from bot.text import (
     phrases,
     verbatim,
 )
-from bot.text.writer import PlainMarkup, write
+from bot.text.writer import PlainMarkup, away, write
 
 AT = datetime(2026, 12, 1, 14, 0, tzinfo=UTC)
 ENGLISH = Reader("en", "UTC")
@@ -88,7 +88,6 @@ def test_each_kind_of_argument(value: Arg, english: str, french: str) -> None:
         (timedelta(hours=36), "in 36 hours", "dans 36 heures"),
         (timedelta(days=3), "in 3 days", "dans 3 jours"),
         (timedelta(days=2) - timedelta(seconds=1), "in 2 days", "dans 2 jours"),
-        (timedelta(days=7, hours=13), "in 7 days", "dans 7 jours"),
         (timedelta(days=30), "in 30 days", "dans 30 jours"),
         (timedelta(days=365), "in 1 year", "dans 1 an"),
         (timedelta(days=500), "in 500 days", "dans 500 jours"),
@@ -98,6 +97,11 @@ def test_each_kind_of_argument(value: Arg, english: str, french: str) -> None:
 )
 def test_distances_from_now(delta: timedelta, english: str, french: str) -> None:
     assert (of(delta), of(delta, FRENCH)) == (english, french)
+
+
+def test_from_tuesday_morning_to_tuesday_evening_are_seven_days() -> None:
+    morning = datetime(2026, 12, 1, 5, tzinfo=UTC)
+    assert away(When(morning + timedelta(days=7, hours=13)), Reader(now=morning)) == "in 7 days"
 
 
 @given(st.timedeltas(min_value=timedelta(seconds=1), max_value=timedelta(days=4000)))
