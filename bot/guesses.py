@@ -47,7 +47,7 @@ def _any_of(words: str) -> str:
 
 
 _CORRECTS: Final = _any_of(
-    "(?:(?:{no}|{or}|oh)[, ]+)?(?:{sorry}|{actually}|{i mean}t?|{never mind}|oops|instead(?! of)|nvm|make that)"
+    "(?:(?:{no}|{or}|oh)[, ]+)?(?:{sorry}|{actually}|{i mean}t?|{never mind}|oops|instead(?! of)|nvm|hm+|make that)"
     r"|(?:no|oh)[, ]+wait|wait[, ]+no|(?:^|(?<=, ))(?:wait|{no}|{not})(?=,|$| \d)|(?<=, ){not}"
 )
 _POLITE: Final = _any_of("{please}|{thanks}|kindly|thank you|pls|plz|thx|cheers|{regards}")
@@ -124,7 +124,9 @@ def is_plain(text: str, wording: Wording, *, is_first: bool) -> bool:
 def ask_first(call: Call[T], ready: PreparedCommand[T]) -> Reply | None:
     """What we understood, with a button for each reading. None: nothing was guessed, or its window shows all."""
     spec, given = ready.spec, ready.given
-    doubted = [each for each in ready.loose_texts if not _is_plain(ready, each)]
+    doubted = [
+        each for each in ready.loose_texts if not _is_plain(ready, each) or _names_member(call, ready, each)
+    ]
     things = _things_meant(call, ready, is_doubted=bool(doubted))
     others = [
         reading
@@ -201,6 +203,14 @@ def _is_plain(ready: PreparedCommand[T], param: Param) -> bool:
     if wording is Wording.PROPOSAL and ready.spec.command.makes and _names_verb(ready):
         wording = Wording.SENTENCE
     return is_plain(text, wording, is_first=_is_first(ready, text))
+
+
+def _names_member(call: Call[T], ready: PreparedCommand[T], param: Param) -> bool:
+    """Whether its first word may say for whom it is: `remind dan about the slides`."""
+    first, group = ready.given[param.name].partition(" ")[0], call.group_or_none
+    if group is None or "to" not in ready.spec.by_name or not _is_first(ready, first):
+        return False
+    return bool(call.tx.find_named(group.id, first, None, member=True))
 
 
 def _names_verb(ready: PreparedCommand[T]) -> bool:
