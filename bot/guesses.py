@@ -198,6 +198,8 @@ def _is_plain(ready: PreparedCommand[T], param: Param) -> bool:
             return False  # The date may go on: `15 min ahead of the call`, `thursday 1700Z`.
     if "to" in ready.spec.by_name and _is_first(ready, text) and "to" in text.split()[1:_FEW]:
         return False  # `remind Cleo to vote`
+    if f" until {first} " in line:
+        return False  # `every monday until march to vote`
     if first in ready.spec.path.split()[1:] or _choice_before(ready, text):
         return False
     if wording is Wording.PROPOSAL and ready.spec.command.makes and _names_verb(ready):

@@ -102,7 +102,8 @@ def _what_is_there(call: Call[T], reply: Reply, ready: PreparedCommand[T]) -> Se
         return ()
     if spec.command.makes and any(word.quoted and not word.name for word in words):
         return ()
-    if any(each.answers or (each.edits and isinstance(reply.blocks[-1], Buttons)) for each in reply.faults):
+    has_answers = [bool(each.answers) for each in reply.faults] == [True]
+    if has_answers or any(each.edits and isinstance(reply.blocks[-1], Buttons) for each in reply.faults):
         return ()
     if not reply.faults and isinstance(reply.blocks[-1], Buttons):
         return ()
@@ -207,5 +208,7 @@ def with_wishes(call: Call[T], reply: Reply, unknown: NotUnderstood) -> Reply:
     said, *thing = with_typed(call, reply, unknown.typed).blocks
     is_there = unknown.noun in call.registry.records and call.seat_or_none
     things = next_things(call, unknown.noun) if is_there else ()
-    blocks = likely.blocks(call, unknown.noun, things, thing)
+    blocks = [
+        each for each in likely.blocks(call, unknown.noun, things, thing) if each != Paragraph(unknown.text)
+    ]
     return replace(reply, blocks=(*blocks,) if likely.asks(unknown.typed) else (said, *blocks))

@@ -340,7 +340,7 @@ class _Line:
             return taken
         ends = (place for place, word in enumerate(words[1:], 1) if self._lacks_id() and _is_id(word))
         words = words[: next(ends, len(words))]
-        if not takes_text(param) or param.name == GROUP:
+        if not takes_text(param) or param.name == GROUP or (lacks_text and param.name == "part"):
             taken = 1 if lacks_text or param.name == GROUP else self._placer.length_of_name(words)
             self._placer.unsure |= lacks_text and takes_text(param) and len(words) > 1
             given[param.name] = joined(words[:taken])

@@ -33,4 +33,7 @@ def which_part(call: Call[Session], whole: Poll, field: Field) -> Field:
         hint = Text("Its number, from {first} to {last}.", first=every[0].part, last=every[-1].part)
         return replace(field, required=True, hint=hint)
     offered = tuple(Suggestion(part.part, part_label(part)) for part in every)
-    return replace(field, input=Input.MENU, required=True, choices=offered)
+    value = next(
+        (part.part for part in every if part.question.casefold() == field.value.casefold()), field.value
+    )
+    return replace(field, input=Input.MENU, required=True, choices=offered, value=value)

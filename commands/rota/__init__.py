@@ -44,6 +44,7 @@ feature = Feature[Session](
             letter="R",
             which=Text("Which rotation do you mean?"),
             advice=show.advice,
+            reread=create.reread,
         ),
         Lookup(
             "turn", lookup.find_turn, lookup.suggest_turns, letter="T", which=Text("Which turn do you mean?")

@@ -92,3 +92,14 @@ async def test_words_that_we_do_not_understand_wait_in_the_window_of_a_button(wo
     await ana.says("/meet friday 14:00")
     await ben.says("/meeting Our website is slow")
     assert "Our website is slow" in (await ben.presses("Add topic")).text
+
+
+async def test_a_slip_and_a_likely_wish_each_take_one_press(world: World) -> None:
+    ana, *_ = await four(world)
+    await ana.says('/remind "friday 10:00" "Call the printer"')
+    await ana.says('/remind "monday 10:00" "Send the agenda"')
+    await ana.says("/remind clear all")
+    assert "Call the printer" in (await ana.presses("Stop: N-1 Call the printer")).text
+    assert "Do you mean /reminder cancel N-2?" in (await ana.says("/reminder cancle N-2")).text
+    assert "Send the agenda" in (await ana.presses("Stop")).text
+    assert (await ana.says("/reminder list")).text == "You have no reminders."

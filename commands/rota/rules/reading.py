@@ -46,7 +46,7 @@ def read_role(typed: str) -> str:
 def meant(typed: str) -> str:
     """The role as rotations spell it: `chair` is the facilitator, however it is written."""
     folded = typed.casefold()
-    words = (folded, *in_english(folded))
+    words = (folded, folded.removesuffix("s"), *in_english(folded))
     is_ours = FACILITATOR in words or Role.FACILITATOR in map(ROLE_WORDS.get, words)
     return FACILITATOR if is_ours else typed
 
