@@ -27,10 +27,13 @@ from bot.ports import T
 from bot.refusals import Refusal
 from bot.rights import can_use
 from bot.text import Text, Words
+from bot.text.short import cut
 from bot.text.vocabulary import spelt_out
 from bot.text.writer import PlainMarkup, write
 
 _MOST_WORDS, _MOST_WISHES, _MOST_THINGS = 40, 4, 2
+_LONGEST_LABEL: Final = 45
+"""Characters of a thing's name on a button, which has room for 75 in Slack."""
 _SIGNS: Final = f"{MARKS}.!?*#\"“”'"
 _SLIP: Final = 0.8
 """How much a slip resembles a verb, from 0 to 1 (difflib)."""
@@ -116,9 +119,18 @@ def _wishes(call: Call[T], handler: Handler[T], words: Sequence[str]) -> Iterato
     for each in _things(call, handler, thing, new, is_named=is_named):
         given, label = {thing.name: each.value}, write(each.label, call.reader, PlainMarkup())
         if new is None or not values:
-            yield 2, Text("{title}: {things}", title=title, things=each.label), spec, given | needed
+            yield (
+                2,
+                Text("{title}: {things}", title=title, things=cut(label, _LONGEST_LABEL)),
+                spec,
+                given | needed,
+            )
         for value in values if new else ():
-            said = Text("{title}: {things}", title=title, things=f"{label} → {value}")
+            said = Text(
+                "{title}: {things}",
+                title=title,
+                things=f"{cut(label, max(_LONGEST_LABEL - len(value), 10))} → {value}",
+            )
             if new and moves(new):
                 said = Text("Move {id} to {date}", id=each.value, date=value)
             elif value in label:
