@@ -102,6 +102,8 @@ def is_plain(text: str, wording: Wording, *, is_first: bool) -> bool:
     """Whether a text without quotes has the form of its kind. `is_first`: it stands where a verb could."""
     if "\n" in text:
         return True  # It was pasted.
+    if not any(map(str.isalnum, text)):
+        return False
     is_small, count = text[:1].islower(), len(text.split())
     is_order = begins_with_change(text) or (count == 1 and text.casefold() in VERBS)
     if is_first and is_order and (is_small or count <= _FEW):

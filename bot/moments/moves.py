@@ -36,7 +36,8 @@ _FROM_TO: Final = r"(?:{from}|{of}|{since}) ?(?P<old>.+?) ?(?:{to}|{through}) ?(
 _UNTIL: Final = r"(?:{until}|till?|ends?(?: at)?) (?P<end>.+)"
 _NEXT: Final = r"(?:sametime )?next (week|month)(?: sametime)?|in 1 (week|month)"
 _FROM_NOW: Final = r"^in(?:side)?\b|\bhence\b"
-_MINUTE, _WEEK = timedelta(minutes=1), timedelta(days=7)
+_NAMES_DAY: Final = r"today|tomorrow|next|this|\d (?:hour|min)"
+_MINUTE, _DAY, _WEEK = timedelta(minutes=1), timedelta(days=1), timedelta(days=7)
 
 
 def changes_date(phrase: str) -> bool:
@@ -156,6 +157,10 @@ class Move:
             yield from (f"{self._wall:%Y-%m-%d} {hour}" for hour in hours)
         elif whole and whole[1] and self.purpose is Purpose.START:
             yield self._next(whole[1])
+        elif origins := self._origins(typed, same_time=same_time):
+            keeps_hour = same_time or self._is_length(typed)
+            ats = (self._read(typed, origin) for origin in origins)
+            yield from ((self._on(day_in(at, self.zone)) if keeps_hour else at).isoformat() for at in ats)
         elif any(re.search(_FROM_NOW, each) for each in wordings) and not re.search("(?i)next", typed):
             yield typed
         elif len(days := self._readings(typed)) == 1 and not same_time and self._is_length(typed):
@@ -164,6 +169,20 @@ class Move:
             yield from (self._on(day_in(at, self.zone)).isoformat() for at in days)
         else:
             yield from (at.isoformat() for at in days) if len(days) > 1 and self.minutes else (typed,)
+
+    def _origins(self, typed: str, *, same_time: bool) -> tuple[datetime, ...]:
+        """From when days or weeks count: from the thing, unless the words say otherwise. "In a week" may mean either.
+        Empty for all else, and where the grammar of dates is right by itself."""
+        units = " | ".join(in_units(typed))
+        if not re.search(r"\b(?:day|week|month)\b", units) or re.search(_NAMES_DAY, units):
+            return ()
+        if not timedelta(0) < self._read(typed, self.now + _DAY) - self._read(typed, self.now) < 6 * _DAY:
+            return ()  # `a week on friday`
+        if not re.search(r"\b(?:in|inside|hence)\b", units) or pattern("{later}").search(typed):
+            return (self.present,)
+        if same_time or (self.minutes and self._is_length(typed)):
+            return (self.now,) if "hence" in units else (self.now, self.present)
+        return ()
 
     def _next(self, unit: str) -> str:
         """The same weekday of next week. For what is then already, it is one week later."""

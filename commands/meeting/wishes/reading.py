@@ -5,13 +5,17 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 from contextlib import suppress
+from dataclasses import replace
 from typing import Final
 
-from bot.blocks import Block, Paragraph
+from bot.blocks import Block, Button, Buttons, Paragraph
 from bot.boundary import Form, Reply
 from bot.feature import Call
 from bot.guesses import is_talk
+from bot.moments.checks import lacks_day
+from bot.moments.zones import day_in
 from bot.parse.word_kinds import times_in
+from bot.ready import press_button
 from bot.refusals import Refusal, Why, WindowNeeded
 from bot.text import Text, Words
 from bot.text.vocabulary import pattern, read_also, spelt_out
@@ -39,6 +43,11 @@ _CALLED: Final = r"(?i)^(?:zakim|rrsagent|convenor|bot|hi|hey|hello|ok|okay)\b[,
 _QUESTION: Final = (
     r"^(?:{who}|what|when|where|which|how|at what|is|are|did|was|were|has|any\w*|do (?:we|i|you))\b|^q\?|^\w+\?$"
     r"|\b(?:show|send|see|circulate|give|get|remind) (?:me|us)\b|\blist of\b|\b(?:when|where|who)\?"
+)
+_HOW: Final = r"(?i)how (?:to|do|does|can|could|would|should)\b"
+_HELP: Final = Button(Text("Open help"), "help", (("topic", "meeting"),))
+_SAME_DAY: Final = (
+    r"(?:(?:on )?the )?same day|that day|(?:right |just |straight )?(?:after|before) (?:the|our|M-\d+)"
 )
 _TO_READ: Final = (
     r"{minutes}|minuets|notes|{agenda}|protocol|summary|recap|details|info|link|queue|participants|attendees|status"
@@ -87,12 +96,20 @@ def read(call: Call[Session], first: FirstReading) -> Wishes | None:
     )
     if meeting is None and re.search(_ID, first.words):
         return None
+    if re.match(_HOW, text) and (meeting is None or is_new):
+        return Wishes(after=_help(call), why=None)
+    if meeting and is_new and has_any(_SAME_DAY, text) and lacks_day(sentence.when):
+        day = day_in(meeting.starts_at, call.reader.zone)
+        title = pattern(rf"\s*\b(?:{_SAME_DAY})\b.*").sub("", sentence.title)
+        raise _window(replace(sentence, when=f"{day} {sentence.when}", title=title))
     if meeting is None or (is_new and not _is_about(first, text, sentence)):
         return _without_meeting(call, first, sentence, is_new=is_new, is_question=is_question)
     if meeting.about.casefold() in text.casefold():
         sentence = read_sentence(re.sub(re.escape(meeting.about), "", text, count=1, flags=re.IGNORECASE))
     talk = Talk(call, meeting, text, sentence)
     card = show.show(call, commands.Show(meeting=meeting)).blocks
+    if re.match(_HOW, text) and not talk.has(f"{MOVE}|{CANCEL}|link|join|connect"):
+        return Wishes(after=(*card, Buttons((_HELP,))), why=None)
     if (
         is_question
         and (not first.leads_on or is_new or (first.is_slip and " " in text and not first.path))
@@ -116,14 +133,19 @@ def _without_meeting(
             return Wishes(after=_latest_minutes(call), why=None)
         return Wishes(after=show.list_meetings(call, commands.List()).blocks, why=None)
     if (is_new or (sentence.when and not first.path)) and not _is_planned(first, sentence):
-        given = {
-            "when": sentence.when,
-            "about": sentence.title,
-            "link": sentence.link,
-            "lasts": sentence.minutes,
-        }
-        raise WindowNeeded(commands.Plan.path, {name: each for name, each in given.items() if each})
+        raise _window(sentence)
     return None
+
+
+def _window(sentence: Sentence) -> WindowNeeded:
+    given = {"when": sentence.when, "about": sentence.title, "link": sentence.link, "lasts": sentence.minutes}
+    return WindowNeeded(commands.Plan.path, {name: each for name, each in given.items() if each})
+
+
+def _help(call: Call[Session]) -> Sequence[Block]:
+    """What can be done with meetings, and a way to begin."""
+    shown = press_button(call, _HELP)
+    return (*shown.blocks, *show.list_meetings(call, commands.List()).blocks)
 
 
 def _latest_minutes(call: Call[Session]) -> Sequence[Block]:
@@ -199,6 +221,8 @@ def _is_misread(talk: Talk, first: FirstReading, wishes: list[Wish]) -> bool:
         return not _is_same(wishes[0], first) or talk.has(re.escape(spelt_out(talk.meeting.about or "\0")))
     if first.path == commands.Take.path:
         return wishes[0].given.get("topic") != commands.END
+    if isinstance(first.answer, Form) and wishes[0].command is commands.Edit and wishes[0].says:
+        return True  # The wish shows what would become of the meeting. A window has only words.
     if first.path == commands.Come.path:
         return isinstance(first.answer, Form)
     if isinstance(first.answer, Reply):  # "Which meeting do you mean?"

@@ -30,6 +30,8 @@ _INVITATION: Final = (
     r"|\bjoin (?:zoom meeting|the meeting now|with google meet|on your computer)\b"
     r"|\b(?:meeting id|passcode|password|one tap mobile|dial by|dial-in|or dial)\b.*"
     r"|\b(?:google meet joining info|video call link:|microsoft teams meeting|time zone:)"
+    r"|\bsent from my \w+|\b(?:kind|best) regards\b.*|,? ?\b(?:whichever (?:works|suits)[a-z ]*|both days)"
+    r"|(?<=subject: )(?:(?:fwd?|re|invitation)(?::| -) )+|(?<=wait) that['’]?s \w+"
 )
 _TAKEN_BACK: Final = (
     r"\b(?:{no}|{sorry}|{actually}|{i mean}t?|wait|oops|make (?:that|it)|scratch that|rather|{to})\b|->|→"
@@ -48,6 +50,7 @@ _RESPELT: Final = (
     (r"\(((?:{actually}|{sorry}|{no}|{or}|{i mean})\b[^()]*)\)", r"\1"),
     (r"(?<![:.\d])(\d\d?)(?= or \d\d?(?: or |,|$))|(?<=\bor )(\d\d?)(?=,|$)", r"\1\2:00"),
     (r"(?:(?<=\bor )|(?<=sorry )|(?<=that ))([1-6]):00\b(?! ?[ap]m)", r"\1pm"),
+    (r"\b([01]\d|2[0-3])([0-5]\d)Z\b", r"\1:\2 UTC"),
     (f'{_LABEL}|"', " "),
 )
 _LITTLE: Final = (

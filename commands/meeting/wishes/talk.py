@@ -21,7 +21,7 @@ CANNOT: Final = (
     r"|joining|able|there"
     r"|available|going|make)|regrets?|apolog\w+(?! for (?:the delay|being))|absen\w+|excuse\w*|without me|miss(?:ing)?"
     r"|(?:cancel|remove|take) me|me out|i am (?:out|away|off|sick|ill|travel\w+|on \w+)|my (?:attendance|rsvp)|rsvp no"
-    r"|have to skip|{cannot}$"
+    r"|have to skip|^come no|{cannot}$"
 )
 CAN: Final = (
     r"comm?(?:e|ing)|attend\w*|join\w*|assist|particip\w+|be there|see you|{present}(?! the)"
@@ -34,7 +34,7 @@ CANCEL: Final = (
 MOVE: Final = (
     r"{move}d?|mv|p(?:ost|re)pone\w*|resched\w+|push\w*|shift\w*|delay\w*|bump\w*|bring (?:it"
     r"|forward)|chang\w+|{edit}|instead"
-    r"|{later}|{earlier}|make it|is now|now at|new time|should be|wrong"
+    r"|{later}|{earlier}|(?<!not )make it|is now|now at|new time|should be|wrong"
 )
 REMOVE: Final = (
     r"{remove}|{delete}|{cancel}|drop|rm|scrap|scratch|strike|withdraw\w*|retire|retract|take\b.*\b(?:off|out|back)"
