@@ -231,7 +231,7 @@ def _take(parts: _Parts, given: dict[str, str]) -> bool:
             return False
         parts.count = int(given["one_of"].replace("other", "2").split()[-1])
     if "count" in given:
-        if parts.count is not None or given["count"] == "0":
+        if parts.count is not None or not int(given["count"]):
             return False
         parts.count = int(given["count"])
     if "unit" in given:

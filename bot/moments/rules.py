@@ -114,7 +114,7 @@ def checked(rule: Rule) -> Rule:
             Text("The number in it can be from 1 to {most}. Choose one of these.", most=_MOST[rule.freq])
         )
     longest = max((monthrange(_LEAP_YEAR, month)[1] for month in rule.months), default=31)
-    if max(rule.days, default=0) > 31 or min(rule.days, default=0) > longest:
+    if 0 in rule.days or max(rule.days, default=0) > 31 or min(rule.days, default=0) > longest:
         raise Misread(Text("There is never such a day. Choose one that the calendar has."))
     if not _is_known(rule) or (rule.position and len(rule.hours) > 1):
         raise _not_understood()

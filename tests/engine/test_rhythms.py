@@ -136,7 +136,7 @@ REFUSED = {
     "can be twice as often or half as often": "bi-weekly | biweekly | bimonthly on monday",
     "can mean whole weeks or so many days. Write every 2 weeks or every 15 days": "tous les 15 jours",
     "There is never such a day": (
-        "30 february | every 31 april | every 36th of the month | FREQ=YEARLY;BYMONTH=2;BYMONTHDAY=30"
+        "every 0 | 30 february | every 31 april | every 36th of the month | FREQ=YEARLY;BYMONTH=2;BYMONTHDAY=30"
     ),
     "The shortest rhythm is once an hour": "every 30 minutes | toutes les 5 minutes",
     "from 1 to 366": "every 999 days | FREQ=DAILY;INTERVAL=400",
@@ -152,7 +152,7 @@ REFUSED = {
     ),
     "I cannot read": (
         "every monday for 4 weeks | second last friday of the month | monday at 9 and thursday at 10"
-        "| x | every | every 0 days | every monday Paris"
+        "| x | every | every 0 days | every 00 months | every monday Paris"
         "| tuesday tuesday at | every day 14:00:30 | ☂ | daily 25:00"
     ),
 }  # fmt: skip
