@@ -102,8 +102,8 @@ def edits(talk: Talk) -> Iterator[Wish]:
     if said.length and not when:
         way = next((way for way, signs in _WAYS if talk.has(signs) and not talk.has(r"to \d+.*")), "")
         when, lasts = (f"{lasts} min {way}", "") if way else ("", lasts)
-    if span_in(when) and talk.has(dict(_WAYS)["earlier"]):
-        when = f"{when} earlier"
+    if span_in(days := re.sub(",? same time$", "", when)) and talk.has(dict(_WAYS)["earlier"]):
+        when = f"{days} earlier"
     if ends := pattern(_ENDS).search(talk.text):
         when = f"until {ends[1]}{'pm' if ends[1].isdecimal() and int(ends[1]) < _MORNING else ''}"
     if not when and talk.has("(?:start|begin|open)(?: it| the \\w+)?$"):

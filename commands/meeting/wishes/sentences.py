@@ -88,7 +88,7 @@ class Sentence:
 def read_sentence(text: str) -> Sentence:
     link = found[1] if (found := re.search(LINK, text)) else ""
     link = re.sub(r"(?i)^(https?://)?", lambda scheme: scheme[0].lower() or "https://", link) if link else ""
-    text = pattern(_INVITATION).sub(" ", re.sub(LINK, " ", " ".join(text.split())))
+    text = pattern(_INVITATION).sub(" ", re.sub(LINK, " ", " ".join(text.split()))).strip()
     named = pattern(f"{_TITLE}(.+?)(?={_LABEL}|$)").search(text) or re.search('["“«](.+?)["”»]', text)
     if (
         named
