@@ -165,6 +165,8 @@ def ask_first(call: Call[T], ready: PreparedCommand[T]) -> Reply | None:
     blocks = (*new, *there)
     if there and doubted and _is_first(ready, text := given[doubted[0].name]) and not _asks_group(text):
         blocks = (*there[1:], Paragraph(Text("Or is it something new?")), *new)
+        if likely.asks(text) and text[0].islower() and "?" not in text:
+            return Reply(blocks, Why.INCOMPLETE, reader=call.reader)  # What is shown is the answer.
     asked = Paragraph(Text("Nothing was changed yet. Do you mean this?"))
     return Reply((asked, *blocks), Why.INCOMPLETE, reader=call.reader)
 

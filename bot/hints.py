@@ -82,7 +82,21 @@ def with_ways_on(call: Call[T], reply: Reply, ready: PreparedCommand[T]) -> Repl
             buttons.append(likely.offer(call, Text("Edit"), spec, ready.given, EDIT))
     reply = with_typed(call, reply, ready.given["text"]) if ready.given.get("text") else reply
     own = (Buttons(tuple(buttons)),) if buttons else ()
-    return replace(reply, blocks=(*reply.blocks, *own, *_what_is_there(call, reply, ready)))
+    there = _what_is_there(call, reply, ready)
+    if there and any(_was_guessed(ready, each.field) for each in reply.faults):
+        typed = " ".join(likely.typed_words(call))
+        said = () if likely.asks(typed) else (Paragraph(use_a_button(typed)),)
+        return replace(reply, blocks=(*said, *there[1:]), faults=())
+    return replace(reply, blocks=(*reply.blocks, *own, *there))
+
+
+def _was_guessed(ready: PreparedCommand[T], field: str) -> bool:
+    """Whether a word was only guessed to name the thing, or people to be a list. Then its fault may be untrue."""
+    spec, typed = ready.spec, ready.given.get(field, "")
+    is_clear = any(word.quoted or word.name or LETTERED.fullmatch(word.text) for word in ready.words)
+    if is_clear or not spec.is_about_thing:
+        return False
+    return typed.isalpha() if field == spec.positional[0].name else field == "who" and ", " in typed
 
 
 def _what_is_there(call: Call[T], reply: Reply, ready: PreparedCommand[T]) -> Sequence[Block]:
@@ -150,11 +164,12 @@ def misread(refusal: Refusal, ready: PreparedCommand[T]) -> NotUnderstood | None
 
 def new_instead(call: Call[T], ready: PreparedCommand[T]) -> WindowNeeded | None:
     """A line seems to be about a thing, and there is none. Then its words may be for a new one, whose window opens:
-    `meet friday 10:00, not 11:00`, `objection answer times are not defined`."""
+    `meet friday 10:00, not 11:00`, `objection answer times are not defined`, `poll Sign language? Yes, No`."""
     name, _, rest = ready.request.line.strip().removeprefix("/").partition(" ")
     is_sentence = len(ready.words) > _FEW and bare(ready.words) == ready.words
     for spec in (spec_of(each.command) for each in call.registry.commands.values() if each.command.short):
-        if ready.spec.params_that(moves) and spec.command.short == name.lower() and not spec.is_about_thing:
+        is_new = ready.spec.params_that(moves) or (is_sentence and rest[:1].isupper() and "?" in rest)
+        if is_new and spec.command.short == name.lower() and not spec.is_about_thing:
             return WindowNeeded(spec.path, place_words(spec, split_words(rest)).given)
         is_other = spec is not ready.spec and spec.path.startswith(f"{name.lower()} ")
         if is_sentence and is_other and any(each.name == "text" for each in spec.positional[1:]):

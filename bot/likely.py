@@ -42,7 +42,10 @@ _NO_VERBS: Final = frozenset(
 )
 """They tell a command only right behind its noun."""
 _NO_NAMES: Final = frozenset(("this", "that", "with", "from", "have", "about", "open"))
-_ASKS: Final = re.compile(r"(?i)(?:who|whos|whois|when|what|which|where|how)\b")
+_ASKS: Final = re.compile(
+    r"(?i)(?:who|whos|whose|whois|when|what|which|where|how|show|status|overview)\b"
+    r"|(?:schedule|list|signatures|results?|votes)(?: for | [a-z]-?\d+$|$)"
+)
 
 _Wish = tuple[int, Words, Spec, Mapping[str, str]]
 """How likely it is, the words on its button, the command, and its values."""
@@ -102,7 +105,8 @@ def wishes(call: Call[T], noun: str) -> list[Block]:
                 why_not.append(Paragraph(refusal.text))
     found.sort(key=lambda wish: -wish[0])
     buttons = tuple(_button(call, *wish[1:]) for wish in found[:_MOST_WISHES])
-    return [Buttons(buttons)] if buttons else why_not[:1]
+    is_question = asks(typed := " ".join(words)) and not typed.casefold().startswith("how ")
+    return [Buttons(buttons)] if buttons else [] if is_question else why_not[:1]
 
 
 def _wishes(call: Call[T], handler: Handler[T], words: Sequence[str]) -> Iterator[_Wish]:
@@ -113,6 +117,8 @@ def _wishes(call: Call[T], handler: Handler[T], words: Sequence[str]) -> Iterato
     values = [] if new is None else _new_date(new, words) if moves(new) else _people(call, new, words, verb)
     if verb is None and (not values or asks(words[0])):
         return
+    if spec.command.ends and handler.possible:
+        handler.possible(call)
     text = " ".join(words[0 if verb is None else verb + 1 :]).strip(MARKS)
     needed = {each.name: text for each in spec.positional if each.name in ("text", "reason") and text}
     is_named = verb is not None and spec.path.split()[-1] in words[verb].casefold()

@@ -51,8 +51,11 @@ def suggest(call: Call[Session], typed: str, suits: Suits) -> Sequence[Suggestio
 
 
 def reread(call: Call[Session], first: FirstReading) -> None:
-    """Raises WindowNeeded for a reminder before a meeting, and for other words in one that is there."""
-    if before := re.search(_BEFORE, first.words):
+    """Raises WindowNeeded for a reminder before a meeting or to a channel, and for other words in one that is there."""
+    if re.match("<?#", first.words) and "#" not in first.given.get("text", "#"):
+        raise WindowNeeded(Add.path, {**first.given, "to": "group"})
+    ahead = r"(?i)^.*?\b(?:about|of) (.+) (\w+ \w+) (?:ahead|before(?:hand)?|in advance)$"
+    if before := re.search(_BEFORE, re.sub(ahead, r"\2 before \1", first.words)):
         (which, _, text), coming = before[3].partition(" to "), next_things(call, "meeting")
         for each in (
             likely.named(call, coming, which) or (coming if re.search("meeting|call", which) else ())
