@@ -34,6 +34,11 @@ _LENGTH_LAST: Final = r" for \d+ ?[a-z]+$"
 _UNTIL_NOON: Final = r"(?:(?:\d|[ap]m) ?- ?|(?::\d\d|[ap]m) to )(?:noon|midday|midnight)\b"
 """It would read only the end of "10am-noon"."""
 _IN_FIGURES: Final = (
+    # "12 noon" is one hour. Behind a month, the 12 may be its day.
+    (
+        r"(^|\b\d\w* [a-z]+,? |\b(?!jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec|the)\w+,? )12 (?=noon|midday)",
+        r"\1",
+    ),
     (r"\b(?:noon|midday)\b", "12pm"),
     (r"\bmidnight\b", "12am"),
     (

@@ -103,3 +103,11 @@ async def test_a_slip_and_a_likely_wish_each_take_one_press(world: World) -> Non
     assert "Do you mean /reminder cancel N-2?" in (await ana.says("/reminder cancle N-2")).text
     assert "Send the agenda" in (await ana.presses("Stop")).text
     assert (await ana.says("/reminder list")).text == "You have no reminders."
+
+
+async def test_a_note_that_is_a_task_offers_its_action(world: World) -> None:
+    ana, *_ = await four(world)
+    await ana.says('/meet "Budget" now')
+    await ana.says("/meeting note todo ben gets quotes by friday")
+    window = (await ana.presses("Make action")).text
+    assert all(each in window for each in ("gets quotes", "ben", "friday"))

@@ -98,6 +98,9 @@ def edits(talk: Talk) -> Iterator[Wish]:
     meeting = talk.meeting
     about = replaced(talk.text, meeting.about) or trimmed(talk.behind(_RENAME))
     said = read_sentence(talk.text.replace(about, "")) if about and about in talk.text else talk.sentence
+    day = pattern(r"\b(?:on |this )?(?:\w+day|tomorrow)\b").search(talk.text)
+    if day and not about and talk.has("{earlier}|{later}") and _starts(talk, day[0]) is None:
+        said = read_sentence(talk.text.replace(day[0], ""))  # The day only names the meeting.
     when, lasts = said.when.rpartition(" | ")[2], said.minutes
     if said.length and not when:
         way = next((way for way, signs in _WAYS if talk.has(signs) and not talk.has(r"to \d+.*")), "")
@@ -134,7 +137,7 @@ def _starts(talk: Talk, when: str) -> Words | None:
     with suppress(BadValue):
         at = moment_in(with_present(call, NEW_TIME, when, talk.meeting), call.reader, call.at, Purpose.START)
         return None if at == talk.meeting.starts_at or at < call.at else Text("{at}", at=At(at))
-    return verbatim(when)
+    return None if talk.has(CANCEL) else verbatim(when)
 
 
 def new_topic(talk: Talk) -> Iterator[Wish]:

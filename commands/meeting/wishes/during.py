@@ -4,8 +4,15 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
+from dataclasses import replace
 from typing import Final
 
+from bot.blocks import Button, Buttons
+from bot.boundary import Reply
+from bot.feature import Call
+from bot.offers import EDIT
+from bot.parse import drafts
+from bot.parse.spec import spec_of
 from bot.parse.tokenizer import join_list
 from bot.text import Text, Words, verbatim
 from bot.text.phrases import labelled, lines
@@ -13,6 +20,7 @@ from bot.text.vocabulary import pattern
 from bot.wishes import Wish
 from commands.meeting import commands
 from commands.meeting.commands import END, Answer
+from commands.meeting.notes import note as take_note
 from commands.meeting.notes import to_strike
 from commands.meeting.running import leads
 from commands.meeting.wishes.before import edits, new_topic, topics_in
@@ -26,6 +34,7 @@ from commands.meeting.wishes.talk import (
     quoted_in,
     replaced,
 )
+from storage.session import Session
 
 _END: Final = (
     r"^cancel$|{end}(?:ed|meeting)?|adjourn\w*|finish\w*|clos(?:e|ed|ing)|wrap\w*|stop|that is (?:it|all)|(?:are"
@@ -41,6 +50,12 @@ _SPEAK: Final = (
     r"spe+a?k\w*|floor|hand|say something|queue|the word|parole|palabra|question|comment|respond|reply|(?:jump|come) in"
     r"|intervene|on the list|my turn|me next|✋|🙋|q\+"
 )
+_SPEAKS_ONESELF: Final = (
+    r"{i}|{me}|{my}|respond|reply|after|^spe+a?k(?! \S+ (?:has|wants|would|raised|asks|too|next)\b)"
+)
+_THANKED: Final = r"\b(?:{thanks}|thank you|thx|cheers),? (\S+)"
+_MOST_WORDS: Final = 20
+"""Of a note that is searched for a date. That takes time, and others wait."""
 _DECIDED: Final = (
     r"^.*?\b(?:agreed?|decided?|decision|resolved|resolution|consensus)\b(?: is)?(?: that| to| on)?"
 )
@@ -55,11 +70,12 @@ _INTO_NOTES: Final = (
     r"^.*\b(?:(?:write|note|jot|take) (?:\w+ )?down|note|minute|record) that\b(?= \w)|"
     r"(?:please )?(?:put|add|write) (?:that |this |it )?(?:in|into|to) the (?:notes|minutes)"
     r"|for the (?:record|minutes|notes)|note (?:that|this|it)(?: down)?$|^(?:minutes|notes):? add"
-    r"|let the record \w+ that"
+    r"|(?:please )?let the record \w+ that"
 )
+_EDITS: Final = r"^{note} (?:edit|amend|fix|correct)\b(?: \d+\b)?"
 _WRONG: Final = (
     r"correct\w*|fix|typo|wrong|not exact|should (?:say|be|read)|must say|(?:edit|change|amend)\b.*\bnote"
-    r"|i meant"
+    rf"|i meant|{_EDITS}"
 )
 
 
@@ -68,8 +84,8 @@ def while_running(talk: Talk) -> Iterator[Wish | Words]:
     if about_note := [*_about_note(talk)]:
         yield from about_note
         return
-    if (task := talk.behind(_ACTION)) or (others and talk.has(r"\w+ (?:will|to) \w+.* by .+")):
-        yield _action(talk, task or talk.text)
+    if task := _task(talk):
+        yield _action(talk, task)
         return
     if note := talk.behind(_NOTE):
         note = quoted_in(talk.text) if re.match(r'(?:-+\w+ )?["“]', talk.text.partition(" ")[2]) else note
@@ -94,7 +110,7 @@ def while_running(talk: Talk) -> Iterator[Wish | Words]:
     if talk.has(_SPEAK) and not (is_chair and leading):
         if talk.has(f"{REMOVE}|down|lower|answered|pass|done"):
             yield talk.wish(commands.Speak, None, Text("Take me off the list"), who="cancel")
-        elif others and not talk.has("{i}|{me}|{my}|respond|reply|after|^spe+a?k"):
+        elif others and not talk.has(_SPEAKS_ONESELF):
             yield talk.wish(commands.Speak, None, labelled(Text("Wants to speak:"), others[0]), who=others[0])
         else:
             subject = talk.behind(r"\b(?:{about}|on(?! the list)|re)\b")
@@ -130,10 +146,31 @@ def _leading(talk: Talk) -> Iterator[Wish]:
     elif talk.has(_END) and not talk.has("{i}|{me}|{my}"):
         yield talk.wish(commands.Take, None, Text("End meeting"), topic=END)
     elif talk.has(_FLOOR) and not talk.has("{i}|{me}|{my}"):
-        who = "".join(talk.others[:1])
+        thanked = " ".join(found[0] for found in pattern(_THANKED).finditer(talk.text)).casefold()
+        who = next((each for each in talk.others if each.split()[0].casefold() not in thanked), "")
         if who or talk.has("next"):
             label = Text("{name} is next.", name=who) if who else Text("Next speaker")
             yield talk.wish(commands.Next, None, label, who=who)
+
+
+def note_or_action(call: Call[Session], command: commands.Note) -> Reply:
+    """Takes the note. If it is plainly a task, a button opens the window of that action."""
+    reply, talk = take_note(call, command), Talk(call, command.meeting, command.text, read_sentence(""))
+    if call.request.draft or len(command.text.split()) > _MOST_WORDS or not (task := _task(talk)):
+        return reply
+    wish = _action(talk, task)
+    make = Button(
+        Text("Make action"), EDIT, (("draft", drafts.keep(call, spec_of(wish.command), wish.given)),)
+    )
+    said, undo, *rest = reply.blocks
+    return replace(reply, blocks=(said, undo, Buttons((make,)), *rest))
+
+
+def _task(talk: Talk) -> str:
+    """Empty where it gives nobody anything to do."""
+    return talk.behind(_ACTION) or (
+        talk.text if talk.has(r"\w+ (?:will|to) \w+.* by .+") and talk.others else ""
+    )
 
 
 def _action(talk: Talk, text: str) -> Wish:
@@ -166,6 +203,7 @@ def _about_note(talk: Talk) -> Iterator[Wish]:
             or talk.behind(
                 r"(?:should|must) (?:say|be|read)\b|.*:|\bnote \d+\b(?! should| must)(?: to\b)?|\bto\b|i meant"
             )
+            or talk.behind(_EDITS)
         )
         if new:
             says = lines(

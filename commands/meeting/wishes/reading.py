@@ -6,6 +6,7 @@ import re
 from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import replace
+from difflib import get_close_matches
 from typing import Final
 
 from bot.blocks import Block, Button, Buttons, Paragraph
@@ -23,7 +24,7 @@ from bot.wishes import FirstReading, Wish, Wishes
 from commands.meeting import commands, show
 from commands.meeting.wishes.before import before_start
 from commands.meeting.wishes.during import while_running
-from commands.meeting.wishes.sentences import Sentence, read_sentence
+from commands.meeting.wishes.sentences import Sentence, read_sentence, trimmed
 from commands.meeting.wishes.talk import (
     CANCEL,
     CANNOT,
@@ -53,6 +54,8 @@ _TO_READ: Final = (
     r"{minutes}|minuets|notes|{agenda}|protocol|summary|recap|details|info|link|queue|participants|attendees|status"
     r"|upcoming|meetings|\?$"
 )
+_SHOWN: Final = ("minutes", "agenda", "summary", "status", "queue", "attendees", "participants")
+"""A line that begins with a slip of one of these is no note."""
 _NO_SUCH_THING: Final = (
     (
         r"maybe|perhaps|tentative\w*|not sure|might|probably|depends",
@@ -160,6 +163,8 @@ def _answered(talk: Talk, card: Sequence[Block]) -> Wishes:
     is_planned = talk.meeting.state == meetings.PLANNED
     if talk.has("{minutes}") and not talk.sentence.length and (is_planned or talk.has("last|previous")):
         return Wishes(after=_latest_minutes(talk.call), why=None)
+    if talk.has("meetings"):
+        return Wishes(after=show.list_meetings(talk.call, commands.List()).blocks, why=None)
     told: list[Words] = []
     if talk.has("link|url|zoom|dial\\w*|connect\\w*|where") and not talk.meeting.link:
         told.append(Text("This meeting has no link and no room yet."))
@@ -186,7 +191,8 @@ def _offered(talk: Talk, first: FirstReading, card: tuple[Block, ...]) -> Wishes
         return None
     if wishes or told:
         return Wishes(wishes, before, card)
-    if talk.has(_TO_READ) or talk.text.endswith("?"):
+    is_slip = get_close_matches(talk.text.casefold().partition(" ")[0], _SHOWN, 1, 0.8)
+    if is_slip or talk.has(_TO_READ) or talk.text.endswith("?"):
         return _answered(talk, card)
     if is_planned or (first.path and isinstance(answer, Reply) and answer.why is not Why.UNKNOWN_COMMAND):
         return None
@@ -254,6 +260,8 @@ def _is_sound(first: FirstReading) -> bool:
         left.when or left.link or left.length or left.title != about or "/" in about
     )
     if first.path == commands.Plan.path:
+        lasts = first.given.get("lasts", "")
+        is_title = is_title and lasts.endswith(trimmed(lasts))  # `45 minutes on the rules`
         return (
             not faults and is_title and bool(times_in(when) or (re.search(r"\d", when) and " " not in when))
         )

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from itertools import groupby
 from operator import itemgetter
 from typing import Final
@@ -31,6 +32,7 @@ _INVITATION: Final = (
     r"|\b(?:meeting id|passcode|password|one tap mobile|dial by|dial-in|or dial)\b.*"
     r"|\b(?:google meet joining info|video call link:|microsoft teams meeting|time zone:)"
     r"|\bsent from my \w+|\b(?:kind|best) regards\b.*|,? ?\b(?:whichever (?:works|suits)[a-z ]*|both days)"
+    r"|, as \w+ prefers?\b"
     r"|(?<=subject: )(?:(?:fwd?|re|invitation)(?::| -) )+|(?<=wait) that['’]?s \w+"
 )
 _TAKEN_BACK: Final = (
@@ -43,12 +45,12 @@ _NO_TIME: Final = r"(?i)may|(?:a )?second|march|(?:the |our |a )?\w+ly|UTC .*"
 _CLOCK: Final = r"(?i)\d[:h]\d\d|\d ?[ap]\.?m|noon|\bat \d|^(?:mon|tue|wed|thu|fri|sat|sun)\w* \d\d?$"
 _RESPELT: Final = (
     (r"(?<!every )\b([a-z]+day)s (?=\d|at )", r"every \1 "),
-    (r"\bwith(?:(?:,| and)? <?@\S+)+", ""),
+    (r"(?:\bwith|^)(?:(?:,| and)? ?<?@\S+)+", ""),
     (r"-*(?:duration|length|lasts)[:= ]+(\d+)(?= --| \w+[:=]|$)", r"\1 min"),
     (r"(\d+) (more|extra) (min\w*|hours?)", r"\1 \3 \2"),
     (r"\b({sorry}|{actually}|{i mean}t?|make (?:that|it)|wait),? (\d\d?)(?=,|$)", r"\1 \2:00"),
     (r"\(((?:{actually}|{sorry}|{no}|{or}|{i mean})\b[^()]*)\)", r"\1"),
-    (r"(?<![:.\d])(\d\d?)(?= or \d\d?(?: or |,|$))|(?<=\bor )(\d\d?)(?=,|$)", r"\1\2:00"),
+    (r"(?<![:.\d])(\d\d?)(?= or \d\d?(?: or |,|$))|(?<=\bor )(\d\d?)(?=,|$| or )", r"\1\2:00"),
     (r"(?:(?<=\bor )|(?<=sorry )|(?<=that ))([1-6]):00\b(?! ?[ap]m)", r"\1pm"),
     (r"\b([01]\d|2[0-3])([0-5]\d)Z\b", r"\1:\2 UTC"),
     (f'{_LABEL}|"', " "),
@@ -63,7 +65,7 @@ _ASKS_FOR_ONE: Final = (
     r"^.*\b(?:set up|schedule|plan|book|arrange|organi[sz]e|convene|create|have|hold|do|need|want|make|put in|find"
     r"|get (?:\w+ )?together|meet|invite \w+ to)\b(?: (?:an?|the|us|time|slot|new|meeting|call|for|on)\b)*"
 )
-_PROPOSES: Final = r"\b(?:{we}|let['’]?s|should)\b|^(?:set up|schedule|book|find a)\b"
+_PROPOSES: Final = r"\b(?:{we}|let['’]?s|should|invites? \w+ to)\b|^(?:set up|schedule|book|find a)\b"
 _SUBJECT: Final = (
     r"\b(?:{about}|regarding|re:?|(?:to )?(?:discuss|talk about|go over|review)|called|titled) (.+)"
 )
@@ -110,9 +112,16 @@ def read_sentence(text: str) -> Sentence:
     runs = (" ".join(words for _, words in run) for kind, run in groupby(pieces, itemgetter(0)) if not kind)
     rest = [*filter(None, map(trimmed, runs))]
     length = next((words for kind, words in reversed(pieces) if kind == "length"), "")
-    return Sentence(
-        link=link, length=length, when=_when(pieces), rest=" ".join(rest), title=title or _title(rest)
-    )
+    when = _when(pieces)
+    is_reported = title and (is_talk(title) or pattern(_PROPOSES).search(title) or re.search(_CLOCK, title))
+    if is_reported and not when and not pattern(f'{_TITLE}|["“«]').search(title):
+        # The quotes hold what somebody said, and no title.
+        reported = read_sentence(title)
+        if reported.when:
+            return replace(reported, link=link, length=length or reported.length)
+    if length and (period := read_period(when)) and period.minutes and "|" not in when:
+        when = period.start  # Of two lengths, the one that stands alone counts: `noon 1hr, no, 45 min`.
+    return Sentence(link=link, length=length, when=when, rest=" ".join(rest), title=title or _title(rest))
 
 
 def trimmed(text: str) -> str:
@@ -195,4 +204,4 @@ def _title(parts: Sequence[str]) -> str:
         trimmed(each) for each in (*subjects, *(pattern(_ASKS_FOR_ONE).sub("", each) for each in parts))
     )
     title = next(filter(None, titles), "")
-    return trimmed(title.partition(",")[0]) if is_talk(title) else title
+    return trimmed(re.split(r",|(?<=\w{4})[.!;] ", title)[0]) if is_talk(title) else title
