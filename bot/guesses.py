@@ -103,7 +103,7 @@ def is_plain(text: str, wording: Wording, *, is_first: bool) -> bool:
     if "\n" in text:
         return True  # It was pasted.
     if not any(map(str.isalnum, text)):
-        return False
+        return text == "-" and not is_first  # It empties a field.
     is_small, count = text[:1].islower(), len(text.split())
     is_order = begins_with_change(text) or (count == 1 and text.casefold() in VERBS)
     if is_first and is_order and (is_small or count <= _FEW):
@@ -200,6 +200,8 @@ def _is_plain(ready: PreparedCommand[T], param: Param) -> bool:
         is_length = date[0].isdecimal() and is_duration(date)
         if f"{date} {first}" in line and (is_length or first[0].isdecimal()):
             return False  # The date may go on: `15 min ahead of the call`, `thursday 1700Z`.
+        if wording is Wording.PROPOSAL and re.search(r"[,.;] [^\W\d]+(?: [^\W\d]+)?$", text):
+            return False  # Its last words may lead to the date: `Adopt the plan, objections by friday`.
     if "to" in ready.spec.by_name and _is_first(ready, text) and "to" in text.split()[1:_FEW]:
         return False  # `remind Cleo to vote`
     if f" until {first} " in line:
