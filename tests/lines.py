@@ -1,6 +1,6 @@
 """What becomes of typed lines: `python -m tests.lines [FILE] [--only WORD] [--all]`.
 
-Plays each line of tests/engine/lines.tsv on a copy of the state that it names, and lists those that are not right. The
+Plays each line of tests/engine/lines.tsv in the state that it names, and lists those that are not right. The
 head of that file describes its columns. What was done is read from the record, and from the answer.
 """
 
@@ -10,8 +10,6 @@ import argparse
 import asyncio
 import json
 import re
-import shutil
-import sqlite3
 import sys
 from collections import Counter, defaultdict
 from collections.abc import AsyncIterator, Iterator, Mapping, Sequence
@@ -22,10 +20,13 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 
 from bot.frozen import frozen
+from bot.ports import Clock, Gateway
 from bot.refusals import Why
 from storage import record
+from storage.database import Database
 from tests.kept_sqlite import KeptFile
-from tests.world import START, Heard, World
+from tests.snapshot import Snapshot
+from tests.world import START, App, Heard, World, everything
 
 TABLE = Path(__file__).parent / "engine" / "lines.tsv"
 CHANNEL = "#here"
@@ -112,41 +113,38 @@ def read(path: Path = TABLE) -> Table:
     return Table(tuple(lines), steps)
 
 
-async def play(
-    table: Table, state: str, lines: Sequence[Line], folder: Path, empty: Path | None = None
-) -> list[Played]:
-    """Plays lines that begin in this state. `group@23:30` is the state `group` at that time of day. `empty`: a
-    database with our tables, which saves making them."""
+async def play(table: Table, state: str, lines: Sequence[Line], kept: KeptFile) -> list[Played]:
+    """Plays lines that begin in this state. `group@23:30` is the state `group` at that time of day."""
     name, _, hour = state.partition("@")
     start = datetime.combine(START, time.fromisoformat(hour or "09:00"), START.tzinfo)
-    before = folder / "state.db"
-    if empty is not None:
-        shutil.copyfile(empty, before)
-    async with _opened(f"sqlite:///{before}", start) as world:
-        for who, text in table.steps_to(name):
-            if who.startswith("+"):
-                await world.passes(**{"days" if who.endswith("d") else "minutes": int(who.strip("+dmin"))})
-                continue
-            heard = await world.person(who).says(text, CHANNEL)
-            assert heard.ok, f"The state {name} cannot be made: {who}: {text}\n{heard.text}"
-        seen, start = len(await _entries(world)), world.now
-    with closing(sqlite3.connect(before)) as database:
-        # Only this file is copied. What stands in the log beside it goes into it first.
-        database.execute("PRAGMA wal_checkpoint(TRUNCATE)")
     played: list[Played] = []
-    with closing(KeptFile(before)) as kept:
-        for line in lines:
-            with kept.story() as url:
-                async with _opened(url, start) as world:
-                    heard = await world.person(line.who).says(line.text, CHANNEL)
-                    done = [_in_words(entry) for entry in (await _entries(world))[seen:]]
-            played.append(Played(line, heard.text, tuple(map(" ".join, done)), _judged(line, heard, done)))
+    with kept.story() as url:
+        async with _opened(World(url), start) as world:
+            for who, text in table.steps_to(name):
+                if who.startswith("+"):
+                    unit = "days" if who.endswith("d") else "minutes"
+                    await world.passes(**{unit: int(who.strip("+dmin"))})
+                    continue
+                heard = await world.person(who).says(text, CHANNEL)
+                assert heard.ok, f"The state {name} cannot be made: {who}: {text}\n{heard.text}"
+            before, seen = Snapshot(world), len(await _entries(world, 0))
+        async with _opened(World(url, _without_posts), start) as world:
+            for line in lines:
+                before.restore(world)
+                heard = await world.person(line.who).says(line.text, CHANNEL)
+                done = [_in_words(entry) for entry in await _entries(world, seen)]
+                verdict = _judged(line, heard, done)
+                played.append(Played(line, heard.text, tuple(map(" ".join, done)), verdict))
     return played
 
 
+def _without_posts(url: str, gateways: Mapping[str, Gateway], clock: Clock) -> App:
+    """No line is judged by what the channel sees, so nothing is sent there."""
+    return everything(url, {}, clock)
+
+
 @asynccontextmanager
-async def _opened(url: str, start: datetime) -> AsyncIterator[World]:
-    world = World(url)
+async def _opened(world: World, start: datetime) -> AsyncIterator[World]:
     world.stage.looks = False  # What fits the platforms is for the stories.
     world.stage.clock.move_to(start)
     await world.stage.open()
@@ -156,9 +154,9 @@ async def _opened(url: str, start: datetime) -> AsyncIterator[World]:
         await world.stage.close()
 
 
-async def _entries(world: World) -> list[record.Entry]:
-    """The record of the only group, oldest first."""
-    return (await world.reads(lambda tx: record.latest(tx, 1, most=1000)))[::-1]
+async def _entries(world: World, after: int) -> list[record.Entry]:
+    """The record of the only group without so many of its first entries, oldest first."""
+    return await world.reads(lambda tx: list(record.entries(tx, 1, after)))
 
 
 def _in_words(entry: record.Entry) -> list[str]:
@@ -208,13 +206,18 @@ async def _main(arguments: Sequence[str]) -> None:
     given = parser.parse_args(arguments)
     table = read(given.file)
     count: Counter[Verdict] = Counter()
-    for state, lines in table.by_state().items():
-        wanted = [line for line in lines if given.only in f"{line.id} {line.who}: {line.text}"]
-        with TemporaryDirectory() as folder:
-            for played in await play(table, state, wanted, Path(folder)) if wanted else ():
-                count[played.verdict] += 1
-                if given.all or played.verdict is not Verdict.RIGHT:
-                    print(played)
+    with TemporaryDirectory() as folder:
+        empty = Path(folder) / "empty.db"
+        database = Database(f"sqlite:///{empty}")
+        database.prepare()
+        database.engine.dispose()
+        with closing(KeptFile(empty)) as kept:
+            for state, lines in table.by_state().items():
+                wanted = [line for line in lines if given.only in f"{line.id} {line.who}: {line.text}"]
+                for played in await play(table, state, wanted, kept) if wanted else ():
+                    count[played.verdict] += 1
+                    if given.all or played.verdict is not Verdict.RIGHT:
+                        print(played)
     print(", ".join(f"{verdict.value}: {count[verdict]}" for verdict in Verdict), "of", count.total())
 
 

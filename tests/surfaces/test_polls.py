@@ -11,6 +11,7 @@ from bot.boundary import Reply
 from bot.jobs.delivery import with_unposted
 from bot.ports import Unposted
 from bot.refusals import Hindrance
+from tests.snapshot import played_once
 from tests.surfaces.book import as_in_book, written
 from tests.world import Actor, World
 
@@ -22,6 +23,7 @@ TWELVE = {
 }  # fmt: skip
 
 
+@played_once
 async def twelve(world: World, rules: str = "majority") -> list[Actor]:
     """A group of twelve in four stakeholder groups. Ana coordinates it."""
     people = world.people(*TWELVE)
