@@ -10,10 +10,12 @@ import pytest
 from bot.parse.values import LINE
 from bot.refusals import Why
 from bot.text import source_of
+from tests.snapshot import played_once
 from tests.stories.assembly import CIVIL, GOVERNMENT, PRIVATE, facts, seated
 from tests.world import PATIENCE, Actor, World
 
 
+@played_once
 async def three(world: World) -> list[Actor]:
     """Ana coordinates; Ben and Chloe are members. It is Tuesday, 1 December 2026."""
     return await seated(world, ana=GOVERNMENT, ben=PRIVATE, chloe=CIVIL)

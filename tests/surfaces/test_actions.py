@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from tests.snapshot import played_once
 from tests.stories.assembly import CIVIL, GOVERNMENT, PRIVATE, seated
 from tests.surfaces.book import as_in_book
 from tests.world import Actor, World
@@ -13,6 +14,7 @@ REPORT, ROOM, SUMMARY = (
 )
 
 
+@played_once
 async def three(world: World) -> list[Actor]:
     """Ana added an action for each; the first is late."""
     actors = await seated(world, Ana=GOVERNMENT, Ben=PRIVATE, Chloé=CIVIL)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from bot.boundary import Form
+from tests.snapshot import played_once
 from tests.stories.assembly import CIVIL, GOVERNMENT, PRIVATE, seated
 from tests.surfaces.book import as_in_book
 from tests.surfaces.waiting import waiting
@@ -11,6 +12,7 @@ from tests.world import Actor, World
 PROPOSAL, REASON = "Adopt the draft on rural access?", "The chapter on prices is missing."
 
 
+@played_once
 async def proposal(world: World) -> list[Actor]:
     """Ana asks; Ben facilitates; Chloé and Dan are members."""
     actors = await seated(world, ana=GOVERNMENT, ben=PRIVATE, chloé=CIVIL, dan=CIVIL)

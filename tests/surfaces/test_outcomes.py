@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from tests.snapshot import played_once
 from tests.stories.assembly import CIVIL, GOVERNMENT, PRIVATE, seated
 from tests.surfaces.book import as_in_book, written
 from tests.surfaces.waiting import waiting
@@ -10,6 +11,7 @@ from tests.world import Actor, World
 PROPOSAL, WHY = "Adopt the draft on rural access?", "Chloé was heard, and most can live with it."
 
 
+@played_once
 async def closed(world: World, rules: str = "ietf-rough-consensus", overrides: str = "") -> list[Actor]:
     """Ana chairs and asked; Ben facilitates; Chloé objected, and P-1 is closed."""
     actors = await seated(world, ana=GOVERNMENT, ben=PRIVATE, chloé=CIVIL, dan=CIVIL)
@@ -39,6 +41,7 @@ async def test_whoever_asked_is_asked_to_declare_it(world: World) -> None:
     as_in_book("outcome-window", world.answer, change={ours: "Rough consensus; No rough consensus"})
 
 
+@played_once
 async def declared(world: World, *rules: str) -> list[Actor]:
     actors = await closed(world, *rules)
     heard = await actors[0].says(f'/outcome P-1 "rough consensus" "{WHY}"')

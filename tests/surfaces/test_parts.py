@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from tests.snapshot import played_once
 from tests.stories.assembly import CIVIL, GOVERNMENT, PRIVATE, seated
 from tests.surfaces.book import as_in_book
 from tests.world import Actor, World
@@ -10,6 +11,7 @@ PROPOSAL = "Adopt the final report?"
 PARTS = "1 Purpose | 2 Retention | 3 Access | 4 Costs | 5 Review"
 
 
+@played_once
 async def objected(world: World, rules: str = "") -> list[Actor]:
     """Ana asks, Ben and Chloé agree to the rest."""
     people = await seated(world, ana=GOVERNMENT, ben=PRIVATE, chloé=CIVIL, dan=CIVIL)

@@ -5,6 +5,7 @@ from __future__ import annotations
 from datetime import timedelta
 
 from bot.record.published import read_fingerprint
+from tests.snapshot import played_once
 from tests.stories.assembly import CIVIL, GOVERNMENT, PRIVATE, TECHNICAL, seated
 from tests.stories.test_rotas import holders
 from tests.surfaces import book
@@ -14,6 +15,7 @@ from tests.world import START, Actor, World
 MONDAY = START + timedelta(days=6)
 
 
+@played_once
 async def busy(world: World) -> list[Actor]:
     """From Tuesday 1 December: one poll is decided, one is open, an action is late, and Ben facilitates."""
     ana, ben, cleo = await seated(world, ana=GOVERNMENT, ben=CIVIL, cleo="")
