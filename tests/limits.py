@@ -20,6 +20,7 @@ from bot.system import new_key
 from bot.text import Plural, Text
 from bot.text.plain import plain
 from bot.text.writer import PlainMarkup, write
+from storage.polls.readings import digest_of
 from tests.adapters.discord.fits import check_discord, check_discord_form
 from tests.adapters.slack.fits import check_slack, check_slack_form
 
@@ -38,7 +39,7 @@ LONGEST_CHOICE = 100
 
 
 def check_blocks(blocks: tuple[Block, ...], reader: Reader, specs: Mapping[str, Spec]) -> None:
-    if (seen := (reader, _shape(blocks))) in _drawn:
+    if (seen := (reader.language, reader.reads, reader.zone, _shape(blocks))) in _drawn:
         return
     assert len(blocks) <= MOST_BLOCKS
     buttons = [button for block in in_chat(blocks) if isinstance(block, Buttons) for button in block.buttons]
@@ -62,12 +63,12 @@ def check_blocks(blocks: tuple[Block, ...], reader: Reader, specs: Mapping[str, 
 _drawn: set[tuple[object, ...]] = set()
 """The shapes of messages that fit every platform. Most stories show the same ones, so each is drawn once."""
 _HARMLESS = re.compile(r"[A-Za-z0-9][A-Za-z0-9 ,.?-]{0,31}").fullmatch
-_KEY = re.compile(rf"[\w-]{{{len(new_key())}}}")
+_KEY = re.compile(rf"[\w-]{{{len(new_key())}}}|(?<='read', ')[\w-]{{{len(digest_of())}}}")
 
 
 def _shape(part: Any) -> object:
     """What can make a message fit, or not. Which moment it names cannot, nor a small number, nor a few plain words in
-    a sentence. Keys are new in each story, and all are equally long."""
+    a sentence. Keys are new in each story, and so are the digests of what was read. All are equally long."""
     kind = type(part)
     if kind is Text:
         return part.source, part.context, *map(_shape, part.args.values())
