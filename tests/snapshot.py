@@ -50,7 +50,7 @@ class Snapshot:
 def played_once(set_up: SetUp[P, R]) -> SetUp[P, R]:
     """For how many stories begin. The first one plays it, and the others get its snapshot. Where anything has happened
     before, or no snapshot can be taken, it is played as usual. Its arguments have to be hashable."""
-    played: dict[Hashable, tuple[Snapshot, R]] = {}
+    played: dict[Hashable, tuple[Snapshot, object]] = {}
 
     @wraps(set_up)
     async def begin(world: World, /, *args: P.args, **kwargs: P.kwargs) -> R:
