@@ -11,10 +11,32 @@ import threading
 from collections.abc import Callable, Sequence
 from typing import TypeVar
 
+from storage.database import Database
 from storage.session import Session
 from storage.store import Connection, Store, _Outcome, _Queue, _waiting
 
 R = TypeVar("R")
+
+
+class _Borrower(Connection):
+    """Reads with the writer's connection to SQLite. One of its own would read all pages anew after each commit."""
+
+    def __init__(self, database: Database, writer: Connection) -> None:
+        super().__init__(database, writes=False)
+        self._writer, self._changes = writer, 0
+
+    def begin(self) -> Session:
+        self._writer.open()
+        self._driver = self._writer._driver
+        self._changes = self._driver.total_changes
+        return super().begin()
+
+    def end(self) -> None:
+        assert self._driver.total_changes == self._changes, "SQLite would not let a reader write"
+        super().end()
+
+    def close(self) -> None:
+        self._driver = None
 
 
 class SameThreadStore(Store):
@@ -22,6 +44,8 @@ class SameThreadStore(Store):
 
     def _start(self) -> list[threading.Thread]:
         self._reader = Connection(self.database, writes=False)
+        if self.database.sqlite:
+            self._reader = _Borrower(self.database, self._connection)
         return []
 
     def _ask(
