@@ -16,6 +16,7 @@ import subprocess
 import time
 from collections.abc import AsyncIterator, Iterator
 from contextlib import asynccontextmanager, contextmanager, suppress
+from dataclasses import field
 from pathlib import Path
 
 import pytest
@@ -43,8 +44,10 @@ _OPTIONS = (
     "--js-flags=--max-opt=1",  # No script runs long enough to gain from being optimised.
     f"--disable-features={','.join(_UNUSED)}",
 )  # fmt: skip
+_AXE = f"window.loadAxe = () => {{ {AXE_SCRIPT} }}"
+"""Each page has it from its start. So it is sent and compiled once for a window, and not for each page."""
 _FAULTS = """
-axe.run({resultTypes: ["violations"]}).then(found =>
+loadAxe(), axe.run({resultTypes: ["violations"]}).then(found =>
     found.violations.flatMap(rule => rule.nodes.map(node => `${rule.id}: ${node.html.slice(0, 200)}`)))
 """
 
@@ -52,30 +55,47 @@ axe.run({resultTypes: ["violations"]}).then(found =>
 @frozen
 class Browser:
     chromium: Chromium
+    _free: dict[bool, list[Page]] = field(default_factory=lambda: {True: [], False: []})
+    """Windows that were emptied, by whether they run scripts. A new one needs a new process."""
 
     @asynccontextmanager
     async def page(
         self, *, width: int = 1280, dark: bool = False, scripts: bool = True
     ) -> AsyncIterator[Page]:
-        """A window with cookies of its own. Without `scripts` nothing of the page runs; `faults` needs them."""
-        context = await self.chromium.new_context(
-            viewport={"width": width, "height": 900},
-            color_scheme="dark" if dark else "light",
-            java_script_enabled=scripts,
-        )
-        context.set_default_timeout(1000 * _PATIENCE)
+        """An empty window with cookies of its own. Without `scripts` nothing of the page runs; `faults` needs them."""
+        free = self._free[scripts]
+        page = free.pop() if free else await self._new_page(scripts=scripts)
+        await page.set_viewport_size({"width": width, "height": 900})
+        await page.emulate_media(color_scheme="dark" if dark else "light", media="null")
         try:
-            yield await context.new_page()
-        finally:
-            await context.close()
+            yield page
+        except BaseException:
+            await page.context.close()
+            raise
+        await _empty(page)
+        free.append(page)
+
+    async def _new_page(self, *, scripts: bool) -> Page:
+        context = await self.chromium.new_context(java_script_enabled=scripts)
+        context.set_default_timeout(1000 * _PATIENCE)
+        if scripts:
+            await context.add_init_script(_AXE)
+        return await context.new_page()
+
+
+async def _empty(page: Page) -> None:
+    """Nothing stays of what was done in this window."""
+    await page.goto("about:blank")
+    await page.set_extra_http_headers({})
+    await page.context.clear_cookies()
+    devtools = await page.context.new_cdp_session(page)
+    await devtools.send("Page.resetNavigationHistory")
+    await devtools.send("Network.clearBrowserCache")
+    await devtools.detach()
 
 
 async def faults(page: Page) -> list[str]:
     """What axe-core finds wrong with the page for people who see, hear or move differently."""
-    # As a script, and not by `page.evaluate`, Chromium compiles it once for all pages.
-    session = await page.context.new_cdp_session(page)
-    await session.send("Runtime.evaluate", {"expression": AXE_SCRIPT})
-    await session.detach()
     return list(await page.evaluate(_FAULTS))
 
 
