@@ -50,7 +50,7 @@ def _lists(specs: Mapping[str, Spec]) -> list[tuple[str, str, Words]]:
     lists: list[tuple[str, str, Words]] = [
         (each.pages[0], each.path, each.title or each.about)
         for each in commands
-        if each.menu is Menu.PAGES and each.pages
+        if each.pages and each.menu is Menu.PAGES
     ]
     return sorted(lists, key=lambda each: _ORDER.index(each[0]) if each[0] in _ORDER else len(_ORDER))
 

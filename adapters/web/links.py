@@ -5,7 +5,7 @@ from __future__ import annotations
 import hmac
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
-from dataclasses import astuple, field, replace
+from dataclasses import field, fields, replace
 from datetime import UTC, datetime, timedelta
 from enum import StrEnum
 from hashlib import sha256
@@ -125,7 +125,7 @@ class Links:
         }  # fmt: skip
 
     def sign(self, use: Use, who: Pass) -> str:
-        values = list(astuple(who))
+        values = [getattr(who, each.name) for each in fields(who)]
         while not values[-1]:
             values.pop()
         return str(self._signers[use].dumps(values))

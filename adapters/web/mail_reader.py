@@ -6,21 +6,15 @@ from __future__ import annotations
 import asyncio
 import json
 import os
-import resource
-import signal
 import sys
 from asyncio.subprocess import DEVNULL, PIPE, Process
 from contextlib import suppress
-from dataclasses import astuple
 from typing import Any, Final
 
-from adapters.web import incoming
 from adapters.web.incoming import Incoming
 
 SECONDS: Final = 1.0
 """Of the processor, for one e-mail. A long and honest one takes a tenth."""
-MEMORY: Final = 512 * 1024 * 1024
-"""Bytes for the whole process."""
 PATIENCE: Final = 60.0
 """Seconds on the clock. If the process is silent so long, the machine is at fault, and not the e-mail."""
 _LINE: Final = 1024 * 1024
@@ -37,7 +31,7 @@ class MailReader:
 
     def __init__(self, us: str, seconds: float = SECONDS) -> None:
         self.us = us
-        self._words = sys.executable, "-P", "-m", __name__, us, str(seconds)
+        self._words = sys.executable, "-P", "-m", "adapters.web.reading_process", us, str(seconds)
         self._process: Process | None = None
 
     async def read(self, raw: bytes) -> Incoming:
@@ -81,26 +75,3 @@ class MailReader:
 
 def _tuples(value: Any) -> Any:
     return tuple(map(_tuples, value)) if isinstance(value, list) else value
-
-
-def _serve(us: str, seconds: float) -> None:
-    """Until nobody asks any more."""
-    os.nice(10)
-    with suppress(ValueError):  # macOS knows no such limit.
-        resource.setrlimit(resource.RLIMIT_AS, (MEMORY, MEMORY))
-    answer: object = "ready"
-    while True:
-        sys.stdout.write(f"{json.dumps(answer)}\n")
-        sys.stdout.flush()
-        if not (length := sys.stdin.buffer.read(4)):
-            return
-        raw = sys.stdin.buffer.read(int.from_bytes(length))
-        signal.setitimer(signal.ITIMER_PROF, seconds)  # Its signal ends the process, also in the midst of C.
-        answer = None
-        with suppress(Exception):
-            answer = astuple(incoming.read(raw, us))
-        signal.setitimer(signal.ITIMER_PROF, 0)
-
-
-if __name__ == "__main__":
-    _serve(sys.argv[1], float(sys.argv[2]))

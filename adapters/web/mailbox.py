@@ -169,12 +169,13 @@ def _wait(box: BaseMailBox) -> None:
     pieces."""
     from imap_tools.idle import get_socket_poller
 
-    sock, file = box.client.sock, getattr(box.client, "_file", None)
+    sock = box.client.sock
+    file = getattr(box.client, "_file", None) or vars(box.client)["file"]  # Python 3.14 has renamed it.
     box.idle.start()  # type: ignore[no-untyped-call]
     before = sock.gettimeout()
     sock.settimeout(0)
     try:
-        is_told = bool(file and file.peek(1))  # It came together with the line before.
+        is_told = bool(file.peek(1))  # It came together with the line before.
     except OSError:
         is_told = False
     finally:

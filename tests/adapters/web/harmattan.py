@@ -3,6 +3,7 @@ What people wrote is as hostile and as long as it can be, and some of it is Arab
 
 from __future__ import annotations
 
+from tests.snapshot import played_once
 from tests.world import World
 
 HOSTILE = """<script>alert(1)</script> "><img src=x onerror=alert(1)> javascript:alert(1) &amp; {0} %s"""
@@ -52,6 +53,7 @@ PAGES = (
 """Addresses never change: each of these has to answer in all later versions."""
 
 
+@played_once
 async def tell(world: World) -> None:
     for line in filter(None, _STORY.splitlines()):
         if line.startswith("+"):

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import re
 from argparse import Namespace
 from collections.abc import AsyncIterator
 from contextlib import AsyncExitStack, asynccontextmanager
@@ -12,19 +13,24 @@ from email.utils import make_msgid
 
 import pytest
 from aiosmtplib import send
-from imap_tools import MailMessageFlags
 from pymap.backend.dict import DictBackend
+from pymap.backend.dict.filter import FilterSet
+from pymap.backend.dict.mailbox import MailboxData, MailboxSet, Message
+from pymap.concurrent import Event
 from pymap.imap import IMAPService
+from pymap.parsing.message import AppendMessage
+from pymap.parsing.specials.flag import Flagged, Seen
+from pymap.selected import SelectedMailbox
 from pysasl import SASLAuth
 from pysasl.hashing import Cleartext
 
-from adapters.web import mailbox
 from tests.adapters.program import free_port
-from tests.adapters.web.site import Site, opened
+from tests.adapters.web.site import POLICY, Site, opened
 from tests.world import PATIENCE
 
 US = "bot@example.org"
 _WAYS_TO_SIGN_IN = SASLAuth.defaults()
+_UPDATE_SELECTED = MailboxData.update_selected
 
 
 @dataclass(slots=True)
@@ -33,6 +39,7 @@ class PostOffice:
 
     site: Site
     url: str
+    _inbox: MailboxData
 
     async def replies(self, to: EmailMessage, text: str, **headers: str) -> EmailMessage:
         """Writes it, and sends it."""
@@ -46,7 +53,7 @@ class PostOffice:
 
     def reply(self, to: EmailMessage, text: str, **headers: str) -> EmailMessage:
         """An answer as people write it. `headers`: others than usual, with `_` for `-`; empty for none."""
-        mail = EmailMessage()
+        mail = EmailMessage(POLICY)
         given = {
             "From": str(to["To"]), "To": US, "Subject": f"Re: {to['Subject']}",
             "Message-ID": make_msgid(domain="home.example"),
@@ -66,32 +73,46 @@ class PostOffice:
     async def answer(self) -> EmailMessage:
         """The next e-mail that somebody gets."""
         async with asyncio.timeout(PATIENCE):
-            while not self.site.letters.interaction:
-                await self.subjects()  # It takes a moment, in which Convenor reads.
+            async for _ in self._changes():
                 await self.site.settles()
+                if self.site.letters.interaction:
+                    break
         return await self.site.letters.next()
-
-    async def subjects(self) -> list[str]:
-        """Of what lies in the mailbox."""
-        flags = {MailMessageFlags.SEEN: " (read)", MailMessageFlags.FLAGGED: " (set aside)"}
-
-        def look() -> list[str]:
-            with mailbox.opened(self.url) as box:
-                found = box.fetch(mark_seen=False, headers_only=True)
-                return [each.subject + "".join(flags.get(flag, "") for flag in each.flags) for each in found]
-
-        return await asyncio.to_thread(look)
 
     async def holds(self, *subjects: str) -> None:
         """Waits until just these lie in the mailbox, unread. Then what Convenor answers has gone."""
         left: list[str] | None = None
         try:
             async with asyncio.timeout(PATIENCE):
-                while left != [*subjects]:
-                    left = await self.subjects()
+                async for _ in self._changes():
+                    left = [_subject(each) async for each in self._inbox.messages()]
+                    if left == [*subjects]:
+                        break
         except TimeoutError:
             raise AssertionError(f"in the mailbox: {left}") from None
         await self.site.settles()
+
+    async def _changes(self) -> AsyncIterator[None]:
+        """Now, and after each change in the mailbox."""
+        while True:
+            changed = self._inbox._updated.or_event()
+            yield
+            await changed.wait()
+
+
+def _subject(message: Message) -> str:
+    marks = {Seen: " (read)", Flagged: " (set aside)"}
+    assert message._content is not None
+    subject = message._content.header.parsed.subject or ""
+    return subject + "".join(marks.get(flag, "") for flag in message.permanent_flags)
+
+
+async def _update_selected(
+    box: MailboxData, selected: SelectedMailbox, *, wait_on: Event | None = None
+) -> SelectedMailbox:
+    """Real servers tell at once what came just before an IDLE. pymap would wait for the next change."""
+    has_news = selected.mod_sequence != box._mod_sequences.highest
+    return await _UPDATE_SELECTED(box, selected, wait_on=None if has_news else wait_on)
 
 
 @asynccontextmanager
@@ -103,19 +124,21 @@ async def opened_office(database: str) -> AsyncIterator[PostOffice]:
     )  # fmt: skip
     url = f"imap://bot:secret@127.0.0.1:{port}"
     backend, config = await DictBackend.init(given, hash_context=Cleartext())
+    mailboxes = MailboxSet()
+    config.set_cache["bot"] = mailboxes, FilterSet()
+    inbox = await mailboxes.get_mailbox("INBOX")
     async with AsyncExitStack() as stack:
+        patch = stack.enter_context(pytest.MonkeyPatch.context())
         # For each connection pymap would look through all installed packages.
-        stack.enter_context(pytest.MonkeyPatch.context()).setattr(type(config), "tls_auth", _WAYS_TO_SIGN_IN)
+        patch.setattr(type(config), "tls_auth", _WAYS_TO_SIGN_IN)
+        patch.setattr(MailboxData, "update_selected", _update_selected)
         await backend.start(stack)
         await IMAPService(backend, config).start(stack)
         site = await stack.enter_async_context(opened(database, CONVENOR_IMAP_URL=url))
 
-        def deliver(raw: bytes) -> None:
-            with mailbox.opened(url) as box:
-                box.append(raw, "INBOX", dt=site.world.now)
-
         async def takes(raw: bytes) -> None:
-            await asyncio.to_thread(deliver, raw)
+            lines = re.sub(rb"\r?\n", b"\r\n", raw)
+            await inbox.append(AppendMessage(lines, site.world.now))
 
         site.letters.mailboxes[US] = takes
-        yield PostOffice(site, url)
+        yield PostOffice(site, url, inbox)

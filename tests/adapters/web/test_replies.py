@@ -18,13 +18,15 @@ from bot.addresses import ChannelRef
 from bot.boundary import Door, Nobody, Request
 from bot.codec import unpack_reply
 from bot.offers import LETTER_ANSWER
+from bot.system import VirtualClock
 from commands.letter.handlers import A_DAY
 from storage.letters import answer as answer_of
+from tests.adapters.program import free_port
 from tests.adapters.web.post_office import US, PostOffice, opened_office
 from tests.adapters.web.site import link_in, opened, text_of
 from tests.adapters.web.test_invitations import HLA, KAJA, begun, invites, letters
 from tests.surfaces.book import as_in_book
-from tests.world import PATIENCE, Actor
+from tests.world import PATIENCE, START, Actor
 
 OTHER = "k@elsewhere.example"
 
@@ -303,6 +305,37 @@ async def test_machines_do_not_talk_for_ever_and_broken_emails_harm_nothing(offi
     again.cancel()
     await asyncio.gather(again, return_exceptions=True)
     assert taken[0].startswith(b"Subject: Next")
+
+
+async def test_news_that_comes_with_the_start_of_the_wait_is_heard() -> None:
+    """Else an answer that arrives just then lies there for five minutes."""
+    searched: asyncio.Future[None] = asyncio.get_running_loop().create_future()
+    untagged = {b"CAPABILITY": b"IMAP4rev1 IDLE", b"SEARCH": b""}
+
+    async def serve(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
+        has_waited = False
+        writer.write(b"* OK\r\n")
+        while line := await reader.readline():
+            tag, *words = line.split()
+            if words == [b"IDLE"]:
+                writer.write(b"+ idling\r\n" if has_waited else b"+ idling\r\n* 1 EXISTS\r\n")
+                has_waited = bool(await reader.readline())
+            elif b"SEARCH" in words and has_waited:
+                searched.set_result(None)
+            writer.writelines(b"* %s %s\r\n" % each for each in untagged.items() if each[0] in words)
+            writer.write(tag + b" OK done\r\n")
+        writer.close()
+
+    async def take(raw: bytes, is_whole: bool) -> Handling:
+        raise AssertionError("the search finds nothing")
+
+    async with await asyncio.start_server(serve, "127.0.0.1", port := free_port()):
+        reading = asyncio.create_task(
+            Mailbox(f"imap://bot:secret@127.0.0.1:{port}", VirtualClock(START)).run(take)
+        )
+        await asyncio.wait_for(searched, PATIENCE)
+        reading.cancel()
+        await asyncio.gather(reading, return_exceptions=True)
 
 
 @pytest.mark.parametrize("program", ["s-nail", "swaks"])
