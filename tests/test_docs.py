@@ -18,7 +18,7 @@ import shutil
 import subprocess
 import sys
 from collections.abc import Iterator
-from functools import partial
+from functools import cache, partial
 from pathlib import Path
 from urllib.parse import unquote
 
@@ -39,6 +39,7 @@ from commands import FEATURES
 from docs.commands import LINK, PAGE, SLACK, new_app, page
 from tests.adapters.program import convenor
 from tests.conftest import REQUIRED
+from tests.each import for_each
 from tests.kept_sqlite import KeptFile
 from tests.world import START, everything
 
@@ -65,7 +66,7 @@ def name_of(document: Path) -> str:
     return str(document.relative_to(ROOT))
 
 
-each_document = pytest.mark.parametrize("document", DOCUMENTS, ids=name_of)
+each_document = for_each({name_of(document): document for document in DOCUMENTS})
 
 
 # Blocks
@@ -80,6 +81,7 @@ class Block:
     line: int
 
 
+@cache
 def blocks(document: Path) -> list[Block]:
     text = document.read_text(encoding="utf-8")
     return [
@@ -87,8 +89,13 @@ def blocks(document: Path) -> list[Block]:
     ]
 
 
+@cache
 def prose(document: Path) -> str:
     return _FENCE.sub("", document.read_text(encoding="utf-8"))
+
+
+def with_blocks(kind: str) -> list[Path]:
+    return [document for document in DOCUMENTS if any(block.kind == kind for block in blocks(document))]
 
 
 def conversations(document: Path) -> Iterator[list[Block]]:
@@ -120,7 +127,7 @@ def shows(printed: str, block: Block, document: Path) -> None:
         )
 
 
-@each_document
+@pytest.mark.parametrize("document", with_blocks("play"), ids=name_of)
 async def test_conversations_happen_as_they_are_shown(document: Path, kept_file: KeptFile) -> None:
     for conversation in conversations(document):
         with kept_file.story() as url:
@@ -171,12 +178,10 @@ def test_text_is_what_something_printed(document: Path) -> None:
             before = block.kind
 
 
-@each_document
+@pytest.mark.parametrize("document", with_blocks("console"), ids=name_of)
 def test_the_terminal_answers_as_it_is_shown(document: Path, tmp_path: Path) -> None:
     wanted = [block for block in blocks(document) if block.kind in (*RUN, "text")]
     typed = "".join(block.text for block in wanted if block.kind == "console")
-    if not typed:
-        return
     ran = convenor("console", "--database", f"sqlite:///{tmp_path}/c.db", typed=typed, folder=tmp_path)
     assert ran.returncode == 0, ran.stderr
     assert not ran.stderr

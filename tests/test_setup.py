@@ -8,6 +8,7 @@ import re
 import shutil
 import subprocess
 import sys
+import sysconfig
 import tomllib
 import zipfile
 from pathlib import Path
@@ -31,7 +32,9 @@ def project(tmp_path: Path) -> Path:
     shutil.copy(ROOT / "Makefile", project)
     wheel = tmp_path / "uv-1-py3-none-any.whl"
     with zipfile.ZipFile(wheel, "w") as packed:
-        packed.write(UV, "uv-1.data/scripts/uv")
+        script = zipfile.ZipInfo("uv-1.data/scripts/uv")
+        script.external_attr = UV.stat().st_mode << 16
+        packed.writestr(script, f'#!/bin/sh\nexec "{UV}" "$@"\n')  # uv itself has 40 MB.
         packed.writestr("uv-1.dist-info/METADATA", "Metadata-Version: 2.1\nName: uv\nVersion: 1\n")
         packed.writestr(
             "uv-1.dist-info/WHEEL", "Wheel-Version: 1.0\nRoot-Is-Purelib: true\nTag: py3-none-any\n"
@@ -43,12 +46,23 @@ def project(tmp_path: Path) -> Path:
     return project
 
 
+def python_with_pip(folder: Path) -> Path:
+    """Our Python. A new environment gets a link to our pip: unpacking and compiling one takes Python five seconds."""
+    python, pip = folder / "python-with-pip", Path(sysconfig.get_path("purelib"), "pip")
+    python.write_text(f"""#!/bin/sh
+        [ "$*" = "-m venv --clear .venv" ] || exec "{sys.executable}" "$@"
+        "{sys.executable}" "$@" --without-pip && ln -s "{pip}" .venv/lib/python*/site-packages
+    """)
+    python.chmod(0o755)
+    return python
+
+
 def make(project: Path, *words: str) -> subprocess.CompletedProcess[str]:
     """Run make there. The only package is the wheel beside the project."""
     kept = {name: value for name, value in os.environ.items() if not name.startswith(("MAKE", "PIP_", "UV_"))}
     offline = {"PIP_CONFIG_FILE": os.devnull, "PIP_NO_INDEX": "1", "UV_OFFLINE": "1"}
     return subprocess.run(
-        ["make", f"PYTHON={sys.executable}", *words],
+        ["make", f"PYTHON={python_with_pip(project.parent)}", *words],
         cwd=project,
         env=kept | offline | {"PIP_FIND_LINKS": str(project.parent)},
         capture_output=True,
