@@ -335,11 +335,13 @@ _STEP = re.compile(
     r"^\*\*(?:\d\. `([\w/.]+)`|Test it\*\*).*?^```python\n(.*?)^```$", re.DOTALL | re.MULTILINE
 )
 _MADE = """
-import sys
+import gc, sys
+gc.disable()  # As tests/conftest.py does, until all is loaded.
 import pytest
 from storage.migrations.__main__ import main
 main("Notes")
-sys.exit(pytest.main(["-q", "-p", "no:cacheprovider", *sys.argv[1:]]))
+plugins = "--disable-plugin-autoload -p asyncio -p timeout -p no:cacheprovider"
+sys.exit(pytest.main(["-q", *plugins.split(), *sys.argv[1:]]))
 """
 _AFTER_THE_RECIPE = (
     "tests/stories/test_recipe.py",

@@ -78,7 +78,9 @@ async def test_the_package_of_the_guide_adds_a_platform_and_a_feature(
             assert "thanks that you gave" in (await types("ana", "/privacy export")).lower()
             await types("ana", '/poll "Green tea?"')
             while "Green tea?" not in posts(tmp_path):
-                await types("ana", "/inbox")
+                assert program.returncode is None
+                await asyncio.sleep(0.05)
+            assert "Green tea?" in await types("ana", "/inbox")
             assert "You voted" in await types("ana", "/vote P-1 yes")
     finally:
         if program.returncode is None:

@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import asyncio
 import atexit
+import ctypes
 import gc
 import json
 import os
@@ -25,7 +26,8 @@ from importlib import import_module
 from pathlib import Path
 
 _LONGEST = 1 << 20
-_OURS = ("LANG", "LC_ALL", "LC_CTYPE")
+NOT_ALMIGHTY = "TEST_NOT_ALMIGHTY"
+"""Root may write everywhere. With this in its environment, a process obeys permissions all the same."""
 
 
 class Started:
@@ -86,10 +88,10 @@ class Loaded:
 
     def can_be(self, environment: Mapping[str, str]) -> bool:
         """Whether an interpreter would start alike in this environment."""
-        return all(
+        return environment.get("LANG", "").endswith(".UTF-8") and all(
             environment.get(name) == self._environment.get(name)
             for name in environment.keys() | self._environment.keys()
-            if name in _OURS or name.startswith("PYTHON")
+            if name in ("LC_ALL", "LC_CTYPE") or name.startswith("PYTHON")
         )
 
     def start(
@@ -110,7 +112,7 @@ _NEEDED = (
     "bot.app.cli", "bot.app.check", "bot.app.export", "storage.health", "storage.migrate", "adapters.console.feed",
     "adapters.console.session", "adapters.console.window", "adapters.discord.platform", "adapters.slack.platform",
     "adapters.web.platform", "adapters.web.playground", "adapters.web.server", "apscheduler.schedulers.asyncio",
-    "alembic.command", "psycopg",
+    "alembic.command", "psycopg", "adapters.console.converse", "adapters.console.pipe", "tests.kept_ddl",
 )  # fmt: skip
 
 
@@ -120,12 +122,14 @@ def _load() -> None:
     for module in _NEEDED:
         import_module(module)
     from adapters.console import demo
+    from bot.app.check import of_languages
     from bot.app.wiring import fresh
     from bot.system import VirtualClock
 
     with tempfile.TemporaryDirectory() as folder:
         build, clock = fresh(Path(folder)), VirtualClock(demo.START)
         asyncio.run(demo.show(build, clock, lambda shown: None, pauses=False, bold=False))
+    of_languages()
     gc.enable()
     gc.collect()
     gc.freeze()
@@ -182,6 +186,9 @@ def _become(message: dict[str, object], streams: Sequence[int]) -> list[str]:
     os.environ.clear()
     os.environ.update(environment)
     os.chdir(str(message["folder"]))
+    if NOT_ALMIGHTY in environment and os.geteuid() == 0:
+        version, none = (ctypes.c_uint32 * 2)(0x20080522), (ctypes.c_uint32 * 6)()
+        assert ctypes.CDLL(None).capset(version, none) == 0
     tempfile.tempdir = None  # It is looked up again, in this environment.
     signal.signal(signal.SIGINT, signal.default_int_handler)  # Shells have it ignored in the background.
     for number, stream in enumerate(streams):
@@ -215,4 +222,8 @@ if __name__ == "__main__":
     from bot.app.cli import main
 
     sys.argv = ["convenor", *_words]
-    _codes.append(main())
+    try:
+        _codes.append(main())
+    except SystemExit as _ended:  # As argparse ends.
+        _codes += [_ended.code] if isinstance(_ended.code, int) else []
+        raise

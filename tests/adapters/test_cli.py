@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import ctypes
 import os
 import re
 import signal
@@ -20,7 +19,8 @@ from bot.app import check
 from bot.ports import Finding
 from storage.database import Database, head_version
 from storage.migrate import upgrade
-from tests.adapters.program import ROOT, WORDS, convenor, environment, piped
+from tests.adapters.loaded import NOT_ALMIGHTY
+from tests.adapters.program import ROOT, WORDS, convenor, environment, piped, started
 
 HEAVY = {"sqlalchemy", "sqlmodel", "pydantic", "prompt_toolkit", "alembic", "asyncio", "babel", "apscheduler"}
 TEA = "ana: /group create Tea\nana: /member join government\n"
@@ -171,13 +171,6 @@ def test_a_locked_database_is_told(tmp_path: Path) -> None:
     assert [database.version() for database in databases] == ["0028", "0028"]
 
 
-def not_almighty() -> None:
-    """Root may write everywhere: takes that away from the process that is about to start."""
-    if os.geteuid() == 0:
-        drop, override = 24, 1
-        ctypes.CDLL(None).prctl(drop, override, 0, 0, 0)
-
-
 def test_a_read_only_database_is_told(tmp_path: Path) -> None:
     folder = tmp_path / "folder"
     folder.mkdir()
@@ -185,11 +178,7 @@ def test_a_read_only_database_is_told(tmp_path: Path) -> None:
     made(path)
     path.chmod(0o444)
     folder.chmod(0o555)
-    words = [*WORDS, "console", "--database", f"sqlite:///{path}"]
-    done = subprocess.run(
-        words, cwd=tmp_path, env=environment(tmp_path), stdin=subprocess.DEVNULL,
-        capture_output=True, text=True, check=False, preexec_fn=not_almighty,
-    )  # fmt: skip
+    done = convenor("console", "--database", f"sqlite:///{path}", folder=tmp_path, **{NOT_ALMIGHTY: "1"})
     folder.chmod(0o755)
     told(done, "write permission")
 
@@ -316,13 +305,10 @@ def test_who_stops_reading_hears_no_complaint(tmp_path: Path) -> None:
 @pytest.mark.skipif(not Path("/dev/full").exists(), reason="there is no /dev/full here")
 def test_a_full_disk_under_the_output_is_told(tmp_path: Path) -> None:
     (tmp_path / "a.play").write_text(TEA)
-    with Path("/dev/full").open("w") as full:
-        done = subprocess.run(
-            [*WORDS, "play", "a.play"], cwd=tmp_path, env=environment(tmp_path), stdout=full,
-            stderr=subprocess.PIPE, text=True, check=False,
-        )  # fmt: skip
-    assert done.returncode == 1
-    assert done.stderr == "convenor: The output cannot be written: No space left on device.\n"
+    said = tmp_path / "said"
+    with Path("/dev/full").open("wb") as full, said.open("wb") as err:
+        assert started(["play", "a.play"], tmp_path, environment(tmp_path), out=full, err=err).finish(60) == 1
+    assert said.read_text() == "convenor: The output cannot be written: No space left on device.\n"
 
 
 def test_a_backup_is_a_database_to_start_on(tmp_path: Path) -> None:

@@ -95,8 +95,10 @@ def test_the_container_has_all_that_convenor_needs(tmp_path: Path) -> None:
     def here(words: Sequence[str]) -> list[str]:
         return [word.replace("8321", port) for word in words]
 
-    with subprocess.Popen(here(listed("ENTRYPOINT") + listed("CMD")), cwd=data, env=env) as process:
+    command = here(listed("ENTRYPOINT") + listed("CMD"))
+    with subprocess.Popen(command, cwd=data, env=env, stdout=subprocess.PIPE, text=True) as process:
         try:
+            assert any("http://" in line for line in process.stdout or ())  # It answers from then on.
             answers(lambda words: subprocess.run(here(words), cwd=data, env=env, check=False).returncode)
         finally:
             process.terminate()

@@ -16,7 +16,6 @@ from itertools import count, cycle
 from urllib.parse import urlencode
 
 from bot.frozen import frozen
-from tests.adapters.slack.people import signed
 
 STRANGER = "203.0.113.7"
 """Where all of it comes from, as the proxy says."""
@@ -126,6 +125,8 @@ def member_types(*lines: str) -> Requests:
     """In Slack."""
 
     def made(target: Target) -> Iterator[bytes]:
+        from tests.adapters.slack.people import signed  # It brings all of Convenor: other attackers need none.
+
         for line in cycle(lines):
             body = urlencode({
                 "command": "/wg", "text": line.replace("#", str(next(_NUMBERS))), "team_id": "T1", "user_id": "U0",

@@ -5,7 +5,6 @@ of a group."""
 from __future__ import annotations
 
 import asyncio
-import os
 import sys
 import time
 from collections import defaultdict
@@ -18,11 +17,11 @@ from typing import Any
 
 from tests.adapters.discord import payloads
 from tests.adapters.discord.double import Discord
-from tests.adapters.program import free_port
+from tests.adapters.loaded import Started
+from tests.adapters.program import environment, free_port, started
 from tests.bench.hall import folder
 from tests.bench.measure import Measure, Pace, rates
 
-ROOT = Path(__file__).parents[2]
 ROUNDS, CALLS, WARM = 5, 2000, 500
 """A call takes a fraction of a millisecond: with fewer of them the machine's moods would be measured."""
 LONGEST_START = 120
@@ -77,21 +76,17 @@ async def _measured(results: Results, place: Path, *, bare: bool) -> None:
     discord = Discord(checks=False)
     discord.patience = None
     await discord.start()
-    words = ["-m", "tests.bench.bare_discord", discord.base, discord.token] if bare else ["-m", "bot", "run"]
-    process = await asyncio.create_subprocess_exec(
-        sys.executable, *words,
-        cwd=ROOT,
-        env={
-            **os.environ,
-            "DISCORD_TOKEN": discord.token,
-            "CONVENOR_DISCORD_API_URL": discord.base,
-            "CONVENOR_DISCORD_GATEWAY_URL": f"ws://127.0.0.1:{discord.port}/gateway",
-            "CONVENOR_DATABASE_URL": f"sqlite:///{place / 'bench.db'}",
-            "CONVENOR_WEB_PORT": str(free_port()),
-        },
-        stdout=asyncio.subprocess.DEVNULL,
-        stderr=asyncio.subprocess.DEVNULL,
+    given = environment(
+        place, DISCORD_TOKEN=discord.token, CONVENOR_DISCORD_API_URL=discord.base,
+        CONVENOR_DISCORD_GATEWAY_URL=f"ws://127.0.0.1:{discord.port}/gateway", CONVENOR_WEB_PORT=str(free_port()),
     )  # fmt: skip
+    process: asyncio.subprocess.Process | Started
+    with (place / "log").open("wb") as log:
+        if bare:
+            words = "-m", "tests.bench.bare_discord", discord.base, discord.token
+            process = await asyncio.create_subprocess_exec(sys.executable, *words, env=given, stderr=log)
+        else:
+            process = started(["run"], place, given, out=log, err=log)
     try:
         await discord.until(lambda: discord.identified > 0, LONGEST_START)
         await asyncio.gather(*(_use(discord, STRANGER, "inbox") for _ in range(WARM)))
