@@ -112,7 +112,9 @@ _NEEDED = (
     "bot.app.cli", "bot.app.check", "bot.app.export", "storage.health", "storage.migrate", "adapters.console.feed",
     "adapters.console.session", "adapters.console.window", "adapters.discord.platform", "adapters.slack.platform",
     "adapters.web.platform", "adapters.web.playground", "adapters.web.server", "apscheduler.schedulers.asyncio",
-    "alembic.command", "psycopg", "adapters.console.converse", "adapters.console.pipe", "tests.kept_ddl",
+    "alembic.command", "psycopg", "adapters.console.converse", "adapters.console.pipe", "adapters.console.screen",
+    "adapters.web.alerts", "bot.calendar", "apscheduler.executors.asyncio", "apscheduler.triggers.date",
+    "apscheduler.triggers.interval", "getpass", "tests.kept_ddl",
 )  # fmt: skip
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import re
+import shutil
 import signal
 import sqlite3
 import subprocess
@@ -164,8 +165,8 @@ def test_a_locked_database_is_told(tmp_path: Path) -> None:
 
     commands = ("console", "migrate")
     databases = [Database(f"sqlite:///{tmp_path / command}.db") for command in commands]
-    for database in databases:
-        upgrade(database, "0028")
+    upgrade(databases[0], "0028")
+    shutil.copy(tmp_path / "console.db", tmp_path / "migrate.db")
     with ThreadPoolExecutor() as both:  # Each waits for the other program as long as it can.
         assert len(list(both.map(run, commands))) == len(commands)
     assert [database.version() for database in databases] == ["0028", "0028"]

@@ -11,6 +11,7 @@ from adapters.console.callers import Callers
 from adapters.console.demo import START, scenes, show, story
 from adapters.console.play import perform
 from adapters.console.stage import Stage, Step
+from bot.app import arguments
 from bot.system import VirtualClock
 from bot.text.columns import columns
 from tests.adapters.program import convenor
@@ -19,9 +20,9 @@ from tests.world import World
 
 @pytest.mark.parametrize("language", ["en", "fr"])
 async def test_every_step_is_accepted_and_everything_to_be_shown_is_there(
-    database_url: str, language: str
+    story_url: str, language: str
 ) -> None:
-    world = World(database_url)
+    world = World(story_url)
     stage = Stage(world.stage.build, VirtualClock(START), callers=Callers(locale=language))
     await stage.open()
     last: Step | None = None
@@ -36,14 +37,14 @@ async def test_every_step_is_accepted_and_everything_to_be_shown_is_there(
     assert stage.clock.now() - START >= timedelta(days=28)
 
 
-async def test_it_takes_about_a_minute_and_fits_a_narrow_terminal(database_url: str) -> None:
+async def test_it_takes_about_a_minute_and_fits_a_narrow_terminal(story_url: str) -> None:
     slept: list[float] = []
     shown: list[str] = []
 
     async def sleep(seconds: float) -> None:
         slept.append(seconds)
 
-    build = World(database_url).stage.build
+    build = World(story_url).stage.build
     await show(build, VirtualClock(START), shown.append, pauses=True, bold=False, sleep=sleep)
     assert 45 < sum(slept) < 80
     lines = "".join(shown).split("\n")
@@ -51,9 +52,9 @@ async def test_it_takes_about_a_minute_and_fits_a_narrow_terminal(database_url: 
     assert ["", ""] not in [lines[place : place + 2] for place in range(len(lines) - 1)]
 
 
-@pytest.mark.parametrize("words", [["--fast"], []])
-def test_where_nobody_watches_it_does_not_wait(words: list[str], tmp_path: Path) -> None:
-    done = convenor("demo", *words, folder=tmp_path)
+def test_where_nobody_watches_it_does_not_wait(tmp_path: Path) -> None:
+    assert arguments.read(["demo", "--fast"]).fast, "the same for those who watch"
+    done = convenor("demo", folder=tmp_path)
     assert (done.returncode, done.stderr) == (0, "")
     assert "Did not pass:" in done.stdout
     assert "fit together" in done.stdout

@@ -125,7 +125,9 @@ def member_types(*lines: str) -> Requests:
     """In Slack."""
 
     def made(target: Target) -> Iterator[bytes]:
-        from tests.adapters.slack.people import signed  # It brings all of Convenor: other attackers need none.
+        from tests.adapters.slack.people import (
+            signed,  # It brings all of Convenor: other attackers need none.
+        )
 
         for line in cycle(lines):
             body = urlencode({

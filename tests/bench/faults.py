@@ -68,7 +68,7 @@ async def away(length: timedelta, times: int) -> Tally:
     tally = NOTHING
     for way in islice(cycle(outages.Way), times):
         with TemporaryDirectory(prefix="convenor-") as folder:
-            tally += await outages.away(Path(folder), length, way)
+            tally += await outages.away(f"sqlite:///{folder}/town.db", length, way)
     return tally
 
 

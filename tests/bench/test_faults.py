@@ -7,25 +7,35 @@ from pathlib import Path
 
 import pytest
 
+from bot.app import wiring
 from bot.boundary import Reply
 from bot.system import VirtualClock
 from bot.text.plain import plain_reply
 from tests.bench import faults, outages, restores
 from tests.bench.measure import Tally
 from tests.engine import tea
+from tests.same_thread import SameThreadStore
 from tests.storage.crash import request
 from tests.world import START
 
 
+@pytest.fixture
+def without_threads(monkeypatch: pytest.MonkeyPatch) -> None:
+    """For faults that come between transactions, as in a story."""
+    monkeypatch.setattr(wiring, "Store", SameThreadStore)
+
+
+@pytest.mark.usefixtures("without_threads")
 @pytest.mark.parametrize("way", outages.Way)
-async def test_platforms_are_away_for_two_hours(way: outages.Way, tmp_path: Path) -> None:
-    proven(await outages.away(tmp_path, timedelta(hours=2), way), least=30)
+async def test_platforms_are_away_for_two_hours(way: outages.Way, story_url: str) -> None:
+    proven(await outages.away(story_url, timedelta(hours=2), way), least=30)
 
 
 async def test_postgresql_is_cut_off_inside_commit(postgres_url: str) -> None:
     proven(await faults.commits(postgres_url, 5), least=5)
 
 
+@pytest.mark.usefixtures("without_threads")
 async def test_a_backup_from_a_random_moment_is_restored(tmp_path: Path) -> None:
     proven(await restores.results_hold(tmp_path, 3, restores.draws("short")), least=3)
 
