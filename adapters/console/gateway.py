@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from datetime import datetime
+from functools import cached_property
 
 from bot.addresses import ChannelRef, MessageRef
 from bot.boundary import View
@@ -14,7 +15,7 @@ PLATFORM = "console"
 SPACE = "local"
 
 
-@dataclass(slots=True)
+@dataclass
 class Message:
     """One message as it is now. The newest message has the highest `order`."""
 
@@ -29,7 +30,7 @@ class Message:
     def channel(self) -> ChannelRef:
         return self.ref.channel
 
-    @property
+    @cached_property
     def text(self) -> str:
         return plain(self.view.blocks, self.view.reader)
 

@@ -50,10 +50,11 @@ class Week:
     open: Lines
     """What one can vote on."""
     standing: tuple[tuple[Words, Words], ...]
-    """How things are, by what they are about."""
+    """How things are, by what they are about. A digest has none of it."""
     care: Lines
     coming: Lines
-    offers: Lines
+    offers: Callable[[], Lines]
+    """For coordinators."""
     turnout: Callable[[], Words | None]
     """Counted only where it is shown: that takes a while in a large group."""
     is_news: bool
@@ -90,7 +91,7 @@ def read_week(
     decided, undecided, to_vote_on = (
         items_of(registry, context, section) for section in (Section.DECIDED, Section.UNDECIDED, Section.OPEN)
     )
-    standing = items_of(registry, context, Section.STANDING)
+    standing = [] if coordinates else items_of(registry, context, Section.STANDING)
     coming = items_of(registry, context, Section.COMING)
     care, ahead = [each for each in coming if each.urgent], [each for each in coming if not each.urgent]
 
@@ -108,10 +109,10 @@ def read_week(
         ),
         care=lines(care),
         coming=lines(sorted([*to_vote_on, *ahead], key=lambda item: item.at)),
-        offers=lines(items_of(registry, context, Section.OFFERS)) if coordinates else Lines(),
+        offers=lambda: lines(items_of(registry, context, Section.OFFERS)),
         turnout=turnout,
         is_news=bool(decided or undecided or to_vote_on or care)
-        or (not coordinates and any(since < item.at <= at for item in standing)),
+        or any(since < item.at <= at for item in standing),
     )
 
 

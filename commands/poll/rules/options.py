@@ -11,6 +11,7 @@ import unicodedata
 from collections.abc import Callable, Container, Sequence
 from contextlib import suppress
 from enum import StrEnum
+from functools import lru_cache
 from typing import Final
 
 from bot.parse.lists import read_list
@@ -185,11 +186,14 @@ def _exact(text: str) -> str:
 def fold(text: str) -> str:
     """Without case, accents, marks that nobody sees, and the many shapes of apostrophes and minus signs; one
     blank at a time."""
+    if text.isascii():
+        return " ".join(text.casefold().split())
     whole = unicodedata.normalize("NFKD", text.casefold())
     bare = "".join(c for c in whole if not unicodedata.combining(c) and unicodedata.category(c) != "Cf")
     return " ".join(bare.translate(_SHAPES).split())
 
 
+@lru_cache(maxsize=256)  # Each place of each ranking is compared with all labels.
 def without_emoji(text: str) -> str:
     """As `fold`, and without emoji: `🍕 Pizza` is `pizza`. Where nothing else is left, they stay."""
     return fold(re.sub(_EMOJI, " ", text)) or fold(text)
@@ -197,6 +201,8 @@ def without_emoji(text: str) -> str:
 
 def answer_word(typed: str) -> str:
     """What somebody answers, for looking it up among words: `Yes!` is `yes`, 👍 is `+1`."""
+    if typed.isascii():
+        return plainly(typed)
     letters = re.sub(_TONES, "", "".join(typed.split()))
     signs = {_SIGNS[letter] for letter in letters if letter in _SIGNS}
     if len(signs) == 1 and all(letter in _SIGNS for letter in letters):
