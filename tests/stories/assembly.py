@@ -2,15 +2,18 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from datetime import datetime
 
-from bot.boundary import Answer
+from bot.boundary import Answer, Reply
 from storage.session import Session
-from tests.world import Actor, World
+from tests.snapshot import played_once
+from tests.world import Actor, World, text_of
 
 GOVERNMENT, PRIVATE, CIVIL, TECHNICAL = "government", "private sector", "civil society", "technical community"
 
 
+@played_once
 async def seated(world: World, **seats: str) -> list[Actor]:
     """Founds the group Tea in `#main`; who is named first coordinates it. Each name says for which
     stakeholder group its person sits, or nothing for none."""
@@ -27,6 +30,15 @@ async def four(world: World) -> list[Actor]:
     """Ana coordinates and sits for government like Ben; Cleo for the private sector, Dan for civil
     society; nobody for the technical community."""
     return await seated(world, ana=GOVERNMENT, ben=GOVERNMENT, cleo=PRIVATE, dan=CIVIL)
+
+
+async def in_a_row(world: World, lines: Iterable[tuple[Actor, str]]) -> None:
+    """All these lines are accepted. They come faster than cards are edited: that happens once, after the last one."""
+    for actor, line in lines:
+        answer = await world.sends(actor.request(line))
+        assert isinstance(answer, Reply), (line, text_of(answer))
+        assert answer.accepted, (line, text_of(answer))
+    await world.passes(seconds=0)
 
 
 async def at_once(world: World, moment: datetime, actor: Actor, line: str) -> Answer:

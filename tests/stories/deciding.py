@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
-from tests.stories.assembly import CIVIL, GOVERNMENT, PRIVATE, TECHNICAL, seated
+from tests.snapshot import played_once
+from tests.stories.assembly import CIVIL, GOVERNMENT, PRIVATE, TECHNICAL, in_a_row, seated
 from tests.world import Actor, Heard, World
 
 GNSO, IETF, W3C = "gnso-working-group", "ietf-rough-consensus", "w3c-consensus"
 
 
+@played_once
 async def closed(world: World, rules: str, overrides: str = "", **votes: str) -> list[Actor]:
     """Ana chairs and asked P-1, which has closed; Ben and Cleo facilitate; Dan and Eve are members. These voted."""
     actors = await seated(world, ana=GOVERNMENT, ben=TECHNICAL, cleo=PRIVATE, dan=CIVIL, eve=CIVIL)
@@ -19,13 +21,12 @@ async def closed(world: World, rules: str, overrides: str = "", **votes: str) ->
     for line in (*adopt, '/poll open "Adopt?" closes:"in 28 days"'):
         heard = await ana.says(line)
         assert heard.ok, heard.text
-    for name, vote in votes.items():
-        heard = await world.person(name).says(f"/poll vote P-1 {vote}")
-        assert heard.ok, heard.text
+    await in_a_row(world, ((world.person(name), f"/poll vote P-1 {vote}") for name, vote in votes.items()))
     await world.passes(days=28)
     return actors
 
 
+@played_once
 async def declared(
     world: World, rules: str, outcome: str, overrides: str = "", means: str = ""
 ) -> list[Actor]:

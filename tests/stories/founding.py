@@ -8,15 +8,18 @@ from storage import record
 from storage.groups import groups, seats
 from storage.groups.seats import MemberSeat
 from storage.session import Session
+from tests.snapshot import played_once
 from tests.world import Actor, World
 
 
+@played_once
 async def tea(world: World) -> Actor:
     ana = world.person("ana")
     assert (await ana.says('/group create "Tea WG"')).ok
     return ana
 
 
+@played_once
 async def chartered(world: World, joining: JoinPolicy = JoinPolicy.APPROVED) -> Actor:
     """A group that is not forming any more, and where joining is so."""
     ana = await tea(world)

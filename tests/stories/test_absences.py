@@ -5,14 +5,20 @@ from __future__ import annotations
 import pytest
 
 from bot.refusals import Why
+from tests.snapshot import played_once
 from tests.stories.founding import tea
-from tests.world import World
+from tests.world import Actor, World
+
+
+@played_once
+async def two(world: World) -> tuple[Actor, Actor]:
+    ana, ben = await tea(world), world.person("ben")
+    await ben.says("/join government")
+    return ana, ben
 
 
 async def test_absences_are_noted_united_and_taken_back(world: World) -> None:
-    await tea(world)
-    ben = world.person("ben")
-    await ben.says("/join government")
+    _, ben = await two(world)
     assert (await ben.says("/away friday")).text.startswith("You are away until Fri 4 Dec.")
     assert "You are here." in (await ben.presses("Undo")).text
     noted = await ben.says("/away since:monday until:friday")
@@ -27,9 +33,7 @@ async def test_absences_are_noted_united_and_taken_back(world: World) -> None:
 
 
 async def test_an_earlier_end_brings_back_who_is_away(world: World) -> None:
-    await tea(world)
-    ben = world.person("ben")
-    await ben.says("/join government")
+    _, ben = await two(world)
     await ben.says('/away until:"10 january"')
     assert (await ben.says('/away until:"3 december"')).text.startswith("You are away until Thu 3 Dec.")
     assert "Sun 10 Jan" in (await ben.says('/away until:"10 january"')).text
@@ -73,9 +77,7 @@ async def test_an_earlier_end_brings_back_who_is_away(world: World) -> None:
     ],
 )
 async def test_first_and_last_day_in_one_phrase(world: World, typed: str, said: str) -> None:
-    await tea(world)
-    ben = world.person("ben")
-    await ben.says("/join government")
+    _, ben = await two(world)
     assert (await ben.says(f"/away {typed}")).text.startswith(f"You are away {said}.")
 
 
@@ -92,17 +94,13 @@ async def test_first_and_last_day_in_one_phrase(world: World, typed: str, said: 
     ],
 )
 async def test_days_that_may_mean_others_are_asked_about(world: World, typed: str) -> None:
-    await tea(world)
-    ben = world.person("ben")
-    await ben.says("/join government")
+    _, ben = await two(world)
     assert (await ben.says(f"/away {typed}")).why is Why.MALFORMED
 
 
 @pytest.mark.parametrize("again", ["until 9 december", "7-9 dec", "from monday until 9 december"])
 async def test_a_new_end_counts_for_an_absence_ahead_too(world: World, again: str) -> None:
-    await tea(world)
-    ben = world.person("ben")
-    await ben.says("/join government")
+    _, ben = await two(world)
     await ben.says("/away next week")
     assert "from Mon 7 Dec until Wed 9 Dec." in (await ben.says(f"/away {again}")).text
     assert "until Fri 11 Dec." in (await ben.presses("Undo")).text
@@ -112,9 +110,7 @@ async def test_a_new_end_counts_for_an_absence_ahead_too(world: World, again: st
 
 @pytest.mark.parametrize("line", ["/back", "/away back:yes", "/away back", "/away no longer"])
 async def test_coming_back_early_is_one_step(world: World, line: str) -> None:
-    await tea(world)
-    ben = world.person("ben")
-    await ben.says("/join government")
+    _, ben = await two(world)
     await ben.says("/away friday")
     await world.passes(days=1)
     assert (await ben.says(line)).text.startswith("You are here.")
@@ -125,18 +121,14 @@ async def test_coming_back_early_is_one_step(world: World, line: str) -> None:
 
 
 async def test_undo_of_a_longer_absence_leaves_the_first_one(world: World) -> None:
-    await tea(world)
-    ben = world.person("ben")
-    await ben.says("/join government")
+    _, ben = await two(world)
     await ben.says("/away friday")
     assert "until Mon 21 Dec." in (await ben.says("/away 3 weeks")).text
     assert (await ben.presses("Undo")).text.startswith("Undone. You are away until Fri 4 Dec.")
 
 
 async def test_the_list_shows_who_is_away(world: World) -> None:
-    ana = await tea(world)
-    ben = world.person("ben")
-    await ben.says("/join government")
+    ana, ben = await two(world)
     await ben.says("/away tomorrow")
     assert "ben (away until Wed 2 Dec)" in (await ana.says("/member list")).text
     await world.passes(days=2)
@@ -167,9 +159,7 @@ async def test_an_absence_that_cannot_be_is_refused(world: World) -> None:
 
 
 async def test_nobody_is_written_to_who_is_away(world: World) -> None:
-    ana = await tea(world)
-    ben = world.person("ben")
-    await ben.says("/join government")
+    ana, ben = await two(world)
     assert (await ben.says('/away "4 december"')).text.startswith("You are away until Fri 4 Dec.")
     await ana.says('/action "Draft the summary" @ben "10 december"')
     assert (await world.passes(days=5)).told("ben") == []

@@ -7,6 +7,7 @@ from datetime import timedelta
 
 import pytest
 
+from tests.snapshot import played_once
 from tests.stories.assembly import CIVIL, GOVERNMENT, PRIVATE, seated
 from tests.stories.deciding import GNSO, IETF, W3C
 from tests.world import Actor, World
@@ -22,6 +23,7 @@ async def play(world: World, *lines: str) -> None:
         assert heard.ok, (line, heard.text)
 
 
+@played_once
 async def meeting(world: World, rules: str = GNSO, host: str = "ana") -> list[Actor]:
     """Ana coordinates, and the host leads a meeting that runs."""
     people = await seated(world, ana=GOVERNMENT, ben=CIVIL, cleo=PRIVATE, dan=CIVIL)

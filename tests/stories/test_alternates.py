@@ -5,12 +5,14 @@ from __future__ import annotations
 import pytest
 
 from bot.refusals import Why
+from tests.snapshot import played_once
 from tests.stories.assembly import CIVIL, GOVERNMENT, entries, facts, seated
 from tests.world import Actor, World
 
 SURE = "sure:yes"
 
 
+@played_once
 async def with_eve(world: World, *, agreed: bool = True) -> list[Actor]:
     """Ana, Ben and Eve, who watches, sit for government, and Dan for civil society. Eve is Ben's alternate."""
     ana, ben, dan = await seated(world, ana=GOVERNMENT, ben=GOVERNMENT, dan=CIVIL)
@@ -172,6 +174,7 @@ async def test_who_is_away_for_a_part_votes_alone(world: World, line: str) -> No
     assert (await ben.says("/poll vote P-1 yes")).ok
 
 
+@played_once
 async def back_early(world: World, more: str = "") -> list[Actor]:
     """Ben is away, so Eve votes for him in P-1."""
     actors = await with_eve(world)

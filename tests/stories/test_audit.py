@@ -5,10 +5,12 @@ from __future__ import annotations
 import pytest
 
 from bot.refusals import Why
+from tests.snapshot import played_once
 from tests.stories.founding import seats_of, tea
 from tests.world import Actor, World
 
 
+@played_once
 async def facilitated(world: World) -> Actor:
     ana = await tea(world)
     await ana.says("/member join government")

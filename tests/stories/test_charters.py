@@ -6,7 +6,7 @@ import pytest
 
 from bot.boundary import Reply
 from bot.refusals import Why
-from tests.stories.assembly import CIVIL, GOVERNMENT, PRIVATE, at_once, entries, facts, four, seated
+from tests.stories.assembly import CIVIL, GOVERNMENT, PRIVATE, at_once, entries, facts, four, in_a_row, seated
 from tests.stories.founding import formed
 from tests.world import Actor, Heard, World, text_of
 
@@ -279,15 +279,15 @@ async def test_each_charter_passes_and_fails_by_one_ballot(
     number = 0
     for preset, ballots, who, instead in charters:
         await adopts(actors[0], preset)
+        lines = []
         for changed in (False, True):
             number += 1
-            opened = await actors[0].says(f'/poll open "Adopt draft {number}?"')
-            assert opened.ok, opened.text
+            lines.append((actors[0], f'/poll open "Adopt draft {number}?"'))
             for actor, ballot in zip(actors, ballots, strict=True):
                 choice = instead if changed and actor.name == who else ballot
                 if choice:
-                    cast = await actor.says(f"/poll vote P-{number} {choice}")
-                    assert cast.ok, cast.text
+                    lines.append((actor, f"/poll vote P-{number} {choice}"))
+        await in_a_row(world, lines)
     await world.passes(days=30)
     for number, (preset, *_) in enumerate(charters):
         passes, fails = [(await actors[0].says(f"/poll show P-{2 * number + n}")).text for n in (1, 2)]

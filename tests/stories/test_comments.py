@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from bot.refusals import Why
+from tests.snapshot import played_once
 from tests.stories.assembly import CIVIL, GOVERNMENT, PRIVATE, TECHNICAL, facts, seated
 from tests.stories.deciding import IETF
 from tests.stories.founding import formed
@@ -11,6 +12,7 @@ from tests.world import Actor, World
 COMMENTS = '/object P-1 "Clocks drift" kind:comment'
 
 
+@played_once
 async def last_call(world: World) -> list[Actor]:
     """Ana chairs; Ben, Cleo and Dan are members. P-1 is in its last call. Zoe only reads the channel."""
     members = await seated(world, ana=TECHNICAL, ben=GOVERNMENT, cleo=PRIVATE, dan=CIVIL)

@@ -10,6 +10,7 @@ from adapters.console.callers import MAIN, account, where
 from bot.boundary import Form
 from bot.people import Role
 from storage.groups import presence
+from tests.snapshot import played_once
 from tests.stories.assembly import facts
 from tests.stories.founding import formed, seats_of
 from tests.stories.test_elections import ELECT, group, roles, stand, vote
@@ -99,6 +100,7 @@ async def test_a_coordinator_who_came_by_a_role_stays_without_it(world: World) -
     assert await roles(world, Role.COORDINATOR) == {"ana": "", "chi": ""}
 
 
+@played_once
 async def after_first_poll(world: World) -> list[Actor]:
     """Ana and Chi coordinate. Chi's term is about to end."""
     people = await group(world, "ben", "chi", "dan", "eve", "fay")

@@ -11,7 +11,8 @@ from bot.record.draw import order
 from storage.db.prepared import Prepared
 from storage.outbox import TIMER
 from tests.rules.test_places import KUBERNETES, stored
-from tests.stories.assembly import facts
+from tests.snapshot import played_once
+from tests.stories.assembly import facts, in_a_row
 from tests.stories.founding import seats_of, tea
 from tests.stories.test_secret import dump, holding
 from tests.surfaces.book import as_in_book
@@ -23,6 +24,7 @@ ELECT = (
 NUMBERS = "3 7 21 31"
 
 
+@played_once
 async def group(world: World, *names: str) -> list[Actor]:
     """Ana coordinates. A name may have an organisation behind it: "ben Acme"."""
     ana = world.person("ana")
@@ -40,9 +42,7 @@ async def stand(*people: Actor) -> None:
 
 
 async def vote(choice: str, *people: Actor, on: str = "P-2") -> None:
-    for person in people:
-        heard = await person.says(f'/vote {on} "{choice}"')
-        assert heard.ok, heard.text
+    await in_a_row(people[0].world, ((person, f'/vote {on} "{choice}"') for person in people))
 
 
 async def roles(world: World, role: Role) -> dict[str, str]:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from bot.blocks import Tone
 from bot.boundary import Form
 from bot.refusals import Why
+from tests.snapshot import played_once
 from tests.stories.assembly import CIVIL, GOVERNMENT, seated
 from tests.surfaces.book import written
 from tests.world import Actor, World
@@ -17,6 +18,7 @@ def card(world: World) -> str:
     return " ".join(written(world.card("P-1")))
 
 
+@played_once
 async def public(world: World) -> tuple[Actor, Actor]:
     ana, ben = await seated(world, ana=GOVERNMENT, ben=CIVIL)
     assert (await ana.says("/group set public:yes")).ok

@@ -9,6 +9,7 @@ from datetime import UTC, datetime
 from bot.boundary import Door, Form
 from storage import record
 from storage.polls.progress import UPDATED
+from tests.snapshot import played_once
 from tests.stories.assembly import CIVIL, GOVERNMENT, PRIVATE, seated
 from tests.stories.deciding import GNSO, declared
 from tests.world import Actor, World, text_of
@@ -16,6 +17,7 @@ from tests.world import Actor, World, text_of
 THIRTY = range(1, 31)
 
 
+@played_once
 async def adopted(world: World, numbers: range | tuple[int, ...] = THIRTY, but: str = "") -> list[Actor]:
     """Ana coordinates. A text in parts has passed as D-1, `but` for one part."""
     ana, *others = everybody = await seated(world, ana=GOVERNMENT, ben=PRIVATE, cleo=CIVIL)

@@ -15,6 +15,7 @@ from bot.refusals import Why
 from bot.text import Text
 from commands import personal
 from tests.engine import tea
+from tests.snapshot import played_once
 from tests.stories.test_engine_stories import house, kinds, open_house
 from tests.world import Actor, World, text_of
 
@@ -28,6 +29,7 @@ async def tearoom(story_url: str) -> AsyncIterator[World]:
     await world.stage.close()
 
 
+@played_once
 async def warmed(world: World) -> tuple[Actor, Actor]:
     """Ben has a warm cup, and buttons to take that back and to break it."""
     ana, ben = await open_house(world)

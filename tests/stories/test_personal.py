@@ -9,6 +9,7 @@ import pytest
 from bot.refusals import Why
 from commands import FEATURES
 from commands.personal.glossary import GLOSSARY
+from tests.snapshot import played_once
 from tests.world import World
 
 TYPED = [
@@ -16,6 +17,7 @@ TYPED = [
 ]
 
 
+@played_once
 async def tea(world: World) -> None:
     ana, ben = world.people("ana", "ben")
     await ana.says('/group create "Tea WG"')

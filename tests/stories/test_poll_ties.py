@@ -11,7 +11,8 @@ import pytest
 from bot.app import count
 from bot.record.draw import key_of
 from bot.refusals import Why
-from tests.stories.assembly import CIVIL, GOVERNMENT, PRIVATE, entries, facts, four, seated
+from tests.snapshot import played_once
+from tests.stories.assembly import CIVIL, GOVERNMENT, PRIVATE, entries, facts, four, in_a_row, seated
 from tests.stories.test_secret import tables
 from tests.world import Actor, World
 
@@ -22,16 +23,15 @@ VALUES = ("3 7 21 30", "9319.5")
 NUMBERS = f'/poll draw P-1 "{VALUES[0]} | {VALUES[1]}"'
 
 
+@played_once
 async def tied(world: World, asked: str = ELECTION) -> dict[str, Actor]:
     """Two are for the first option and two for the second. Ana coordinates, Ben facilitates."""
     people = {actor.name: actor for actor in await four(world)}
     assert (await people["ana"].says("/member role @ben facilitator")).ok
     opened = await people["ana"].says(asked)
     assert opened.ok, opened.text
-    ranked = "ranked" in asked
-    for name, choice in zip(people, ("1 > 2", "2 > 1", "1", "2") if ranked else "1212", strict=True):
-        heard = await people[name].says(f"/poll vote P-1 {choice}")
-        assert heard.ok, heard.text
+    choices = ("1 > 2", "2 > 1", "1", "2") if "ranked" in asked else "1212"
+    await in_a_row(world, zip(people.values(), (f"/poll vote P-1 {each}" for each in choices), strict=True))
     assert (await world.passes(days=7)).post().startswith("Tie: ")
     return people
 

@@ -8,7 +8,8 @@ import pytest
 
 from bot.boundary import Form
 from commands.report.periods import read_period
-from tests.stories.assembly import CIVIL, GOVERNMENT, PRIVATE, seated
+from tests.snapshot import played_once
+from tests.stories.assembly import CIVIL, GOVERNMENT, PRIVATE, in_a_row, seated
 from tests.stories.deciding import GNSO, declared
 from tests.stories.test_follow_up import on_page
 from tests.world import Actor, World
@@ -30,6 +31,7 @@ async def says(actor: Actor, *lines: str, channel: str = "#main") -> None:
         assert heard.ok, (line, heard.text)
 
 
+@played_once
 async def three(world: World) -> list[Actor]:
     """Without digests: time passes faster."""
     ana, *others = await seated(world, ana=GOVERNMENT, ben=PRIVATE, cleo=CIVIL)
@@ -227,8 +229,8 @@ async def test_a_chat_has_no_room_to_copy_very_many_decisions(world: World) -> N
     ana, *_ = await seated(world, ana=GOVERNMENT)
     world.stage.looks = False
     for number in range(1, 42):
-        await says(ana, f'/poll "Question {number}?" closes:tomorrow', f"/vote P-{number} yes")
-        await world.passes(hours=12)
-    await world.passes(days=2)
+        line = f'/poll "Question {number}?" closes:"in 1 hour"'
+        await in_a_row(world, ((ana, line), (ana, f"/vote P-{number} yes")))
+        await world.passes(hours=1)
     assert "D-40 Question 40? Passed.\nand 1 more\n" in (await ana.says("/report 2026 plain:yes")).text
     assert "D-41 Question 41?" in await on_page(ana, "report show", period="2026", plain="yes")

@@ -9,6 +9,7 @@ from bot.addresses import ChannelRef
 from bot.boundary import Door, Form, Nobody, Reply, Request
 from bot.refusals import Why
 from storage import record
+from tests.snapshot import played_once
 from tests.world import Actor, Heard, World, text_of
 
 TEAM, BOARD, SPAM = "#team", "#board", "#spam"
@@ -21,6 +22,7 @@ async def does(actor: Actor, line: str, channel: str = "#main") -> Heard:
     return heard
 
 
+@played_once
 async def family(world: World) -> list[Actor]:
     """Ana coordinates the Council, where Ben is a member. Dan coordinates its Drafting team, with Eve."""
     ana, ben, dan, eve = actors = world.people("ana", "ben", "dan", "eve")
@@ -320,8 +322,8 @@ async def test_the_advice_of_governments_to_the_board_of_icann(world: World) -> 
         *['answer Q-{} "It is carried out"'] * 3,
     )
     for number, phase in enumerate(phases, 1):
-        await does(gac, f'/request ask "Advice {number}" who:Board')
-        await does(board, f"/request {phase.format(number)}", BOARD)
+        await world.sends(gac.request(f'/request ask "Advice {number}" who:Board'))
+        await world.sends(board.request(f"/request {phase.format(number)}", BOARD))
     for address in ("governments", "board"):
         for path in ("group show", "request list"):
             said = " ".join((await public(world, address, path)).split())

@@ -11,6 +11,7 @@ from bot.refusals import Why
 from bot.text.plain import plain
 from storage.rotas import rotas, turns
 from storage.session import Session
+from tests.snapshot import played_once
 from tests.stories.assembly import CIVIL, GOVERNMENT, PRIVATE, TECHNICAL, entries, facts, seated
 from tests.world import Actor, Heard, World
 
@@ -20,6 +21,7 @@ FIRST = datetime(2026, 12, 8, 14, 0, tzinfo=UTC)
 DAY, WEEK = timedelta(days=1), timedelta(weeks=1)
 
 
+@played_once
 async def four(world: World) -> dict[str, Actor]:
     """One for each stakeholder group; Zed coordinates and speaks for none, so that no turn is his. Only facilitators
     may open polls here: that shows who has their rights."""
@@ -40,6 +42,7 @@ async def holders(world: World, rota: int = 1) -> list[str]:
     return await world.reads(look)
 
 
+@played_once
 async def begun(world: World) -> tuple[dict[str, Actor], list[Actor]]:
     """The people by name, and in the order in which they have the first turns; the first was asked."""
     people = await four(world)

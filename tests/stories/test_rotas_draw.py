@@ -6,6 +6,7 @@ import pytest
 
 from bot.record.draw import order, read_pool
 from bot.refusals import Why
+from tests.snapshot import played_once
 from tests.stories.assembly import facts
 from tests.stories.test_rotas import CREATE, four, holders
 from tests.world import Actor, World
@@ -14,6 +15,7 @@ ANNOUNCE = '/rota draw R-1 "EuroMillions of friday | DAX of friday"'
 VALUES = ("3 7 21 30", "9319")
 
 
+@played_once
 async def announced(world: World) -> dict[str, Actor]:
     people = await four(world)
     await people["zed"].says(CREATE)

@@ -5,9 +5,11 @@ from __future__ import annotations
 import pytest
 
 from adapters.console.stage import MAIN
+from tests.snapshot import played_once
 from tests.world import World
 
 
+@played_once
 async def began(world: World) -> None:
     """Ana, Ben and Cleo decide by simple majority."""
     ana, ben, cleo = world.people("ana", "ben", "cleo")

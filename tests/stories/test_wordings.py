@@ -8,6 +8,7 @@ from commands.poll.counting.ballot_files import read
 from commands.poll.counting.elections import Ranked
 from storage.polls import polls
 from tests.rules.polls import PUBLISHED
+from tests.snapshot import played_once
 from tests.stories.assembly import facts, four
 from tests.stories.test_elections import group, two_weeks_later
 from tests.world import Actor, World
@@ -21,6 +22,7 @@ async def text_of_part(world: World, part: str) -> tuple[str, str]:
     return poll.question, poll.text
 
 
+@played_once
 async def proposed(world: World, asks: str = "/call") -> list[Actor]:
     """Cleo and Dan each want other words in part 2. Ben has agreed to all."""
     ana, ben, cleo, dan = actors = await four(world)
