@@ -14,7 +14,7 @@ GOVERNMENT, PRIVATE, CIVIL, TECHNICAL = "government", "private sector", "civil s
 
 
 @played_once
-async def seated(world: World, **seats: str) -> list[Actor]:
+async def seated(world: World, /, **seats: str) -> list[Actor]:
     """Founds the group Tea in `#main`; who is named first coordinates it. Each name says for which
     stakeholder group its person sits, or nothing for none."""
     actors = world.people(*seats)

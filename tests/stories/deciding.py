@@ -10,7 +10,7 @@ GNSO, IETF, W3C = "gnso-working-group", "ietf-rough-consensus", "w3c-consensus"
 
 
 @played_once
-async def closed(world: World, rules: str, overrides: str = "", **votes: str) -> list[Actor]:
+async def closed(world: World, /, rules: str, overrides: str = "", **votes: str) -> list[Actor]:
     """Ana chairs and asked P-1, which has closed; Ben and Cleo facilitate; Dan and Eve are members. These voted."""
     actors = await seated(world, ana=GOVERNMENT, ben=TECHNICAL, cleo=PRIVATE, dan=CIVIL, eve=CIVIL)
     ana = actors[0]
