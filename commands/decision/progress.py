@@ -14,12 +14,13 @@ from typing import Any, Final
 from bot.blocks import Block, Button, Buttons
 from bot.boundary import Field, Form, Input, Reply, Suggestion
 from bot.commands import Need
+from bot.daily import DAY
 from bot.endings import changed_since, undo_step
 from bot.feature import ActionChanged, Call, passes
 from bot.parse.tokenizer import part_of, split_words
 from bot.people import Role, Stage
 from bot.record.chain import Canonical
-from bot.refusals import Refusal, WindowNeeded, malformed
+from bot.refusals import Refusal, WindowNeeded, malformed, must_differ
 from bot.reports import Item, ReportContext
 from bot.text import Text, verbatim
 from bot.text.phrases import labelled
@@ -138,6 +139,10 @@ def status(call: Call[Session], command: Status) -> Reply:
     said, note = _as_meant(call, command, has_parts=bool(history.titles) and not command.decision.part)
     before = history.progress(call.at)
     states = _states_by_part(command.decision, history, before, said)
+    is_fresh = before.updated_at is not None and call.at - before.updated_at < DAY
+    if states and (is_fresh or not before.is_open):  # Later, "still under way" is news.
+        said_before = {n: (part.state, part.note, part.may_be_done) for n, part in before.parts.items()}
+        must_differ(said_before, said_before | {n: (state, note, False) for n, state in states.items()})
     seq = _write(call, whole, states, note)
     was = {number: before.parts[number].state for number in states}
     undo = undo_step(call, Status, decision=whole.key, seq=seq, was=was) if states else ()

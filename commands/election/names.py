@@ -16,7 +16,7 @@ from bot.endings import changed_since, undo_step
 from bot.feature import Call
 from bot.moments.zones import end_of_day, midnight
 from bot.people import Group, Role
-from bot.refusals import Refusal, malformed
+from bot.refusals import Refusal, malformed, must_differ
 from bot.text import At, Text, verbatim
 from commands.election import views
 from commands.election.commands import Again, Elect, Stand, Withdraw
@@ -199,6 +199,7 @@ def stand(call: Call[Session], command: Stand) -> Reply:
         raise Refusal(text, buttons=(views.details_button(poll),))
     everybody = elections.candidates(tx, election.id)
     mine = own(call, everybody)
+    must_differ(mine and (mine.stage, mine.statement), (Stage.STANDS, command.statement))
     _must_have_room(everybody, mine)
     spent, _ = tx.done(poll.group_id, call.seat, ("election.stood",), today(call), call.at)
     must_have_left(call, STOOD, spent=spent)

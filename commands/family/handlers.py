@@ -16,7 +16,7 @@ from bot.feature import Call
 from bot.offers import page_link
 from bot.record import chain
 from bot.record.chain import Canonical
-from bot.refusals import Refusal, not_allowed
+from bot.refusals import Refusal, must_differ, not_allowed
 from bot.reports import Item, ReportContext
 from bot.text import Day, Text, Words
 from bot.text.phrases import of_group
@@ -124,8 +124,9 @@ def may_extend(call: Call[Session], link: Link) -> None:
 def extend(call: Call[Session], command: Extend) -> Reply:
     """With a reason that both groups read, as W3C does for charters."""
     may_extend(call, command.part)
-    changes = {"until": due_in(call, "until", command.until, call.group.zone), "reason": command.reason}
-    return _change(call, Extend, command.part, "family.extended", changes)
+    until = due_in(call, "until", command.until, call.group.zone)
+    must_differ(command.part.until, until, views.stands(command.part, call.at))
+    return _change(call, Extend, command.part, "family.extended", {"until": until, "reason": command.reason})
 
 
 def end(call: Call[Session], command: End) -> Reply:

@@ -17,7 +17,7 @@ from bot.feature import Call, Suits, passes
 from bot.offers import next_page
 from bot.parse.spec import spec_of
 from bot.people import Role
-from bot.refusals import Refusal, malformed, not_allowed, not_found
+from bot.refusals import Refusal, malformed, must_differ, not_allowed, not_found
 from bot.rights import can_use
 from bot.text import Code, Text, verbatim
 from bot.text.phrases import and_more
@@ -70,6 +70,7 @@ def add_window(call: Call[Session], known: Mapping[str, Any], form: Form) -> For
 
 def edit(call: Call[Session], command: Edit) -> Reply:
     may_change(call, command.word)
+    must_differ(command.word.meaning, command.meaning)
     return _save(call, Edit, command.word.key, command.word.word, command.meaning, command.word)
 
 

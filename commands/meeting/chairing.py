@@ -44,8 +44,9 @@ def decide(call: Call[Session], command: Decide) -> Reply:
 def keep(call: Call[Session], command: Keep) -> Reply:
     """The answer to "It has no topics. Shall it take place?"."""
     may_change(call, command.meeting)
-    meeting = meetings.change(call.tx, command.meeting, call.at, is_kept=True)
-    record.note(call, "meeting.kept", meeting)
+    meeting = command.meeting
+    if not meeting.is_kept:
+        record.note(call, "meeting.kept", meetings.change(call.tx, meeting, call.at, is_kept=True))
     return Reply((State(Text("It takes place:"), meets(meeting, call.group.name)),))
 
 

@@ -21,7 +21,7 @@ from bot.moments.zones import day_in
 from bot.parse.tokenizer import split_list, split_words
 from bot.people import Group, Stage
 from bot.ports import NewAddresses
-from bot.refusals import Refusal, WindowNeeded, malformed
+from bot.refusals import Refusal, WindowNeeded, malformed, must_differ
 from bot.reports import ALWAYS
 from bot.text import Plural, Text, Words, verbatim
 from bot.text.phrases import labelled, lines, of_group
@@ -91,6 +91,10 @@ def schedule(call: Call[Session], command: Schedule) -> Reply:
         receiver = _read_receiver(call, command.receiver, before.sent_to if before else "")
     questions = (
         (kept.questions if kept else "") if command.questions is None else _read_questions(command.questions)
+    )
+    must_differ(
+        (before.rule, before.sent_to, before.questions) if before else ("", "", ""),
+        (rule, receiver, questions),
     )
     running = _running(rule, call.at, group.zone)
     due_at = running.ends(group.zone) if rule else None

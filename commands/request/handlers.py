@@ -13,7 +13,7 @@ from bot.commands import Command
 from bot.due_dates import due_in
 from bot.feature import Call, Ending, GroupCloses
 from bot.offers import Question, undo
-from bot.refusals import Refusal, malformed
+from bot.refusals import Refusal, malformed, must_differ
 from bot.text import Text, Words, verbatim
 from bot.text.phrases import sentence
 from bot.text.writer import PlainMarkup, write
@@ -167,6 +167,9 @@ def move(call: Call[Session], command: Move) -> Reply:
         raise malformed("when", Text("You can only give more time. Choose a later day."))
     if request.holder_id == call.group.id and request.state == Status.WAITING:
         changes["state"] = Status.RECEIVED
+    must_differ(
+        {name: getattr(request, name) for name in changes}, changes, views.status(read(call, request))
+    )
     return _step(call, Move, request, Kind.MOVED, Text("New date:"), text=command.reason, **changes)
 
 

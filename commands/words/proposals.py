@@ -11,7 +11,7 @@ from bot.blocks import Block, Buttons, Heading, Paragraph, button
 from bot.boundary import Form, Reply
 from bot.feature import Call, ProposalPosted, RelatedDetails, passes
 from bot.people import Role
-from bot.refusals import Refusal, not_allowed
+from bot.refusals import Refusal, must_differ, not_allowed
 from bot.text import Text, Words, verbatim
 from bot.text.phrases import labelled, said, saved
 from commands.words.commands import Answer
@@ -49,11 +49,9 @@ def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
 
 def answer(call: Call[Session], command: Answer) -> Reply:
     asked = may_answer(call, command.poll)
-    if command.text != asked.text:
-        seq = record.note(
-            call, "words.answered", command.poll, {"question": asked.question}, text=command.text
-        )
-        own_texts.answer_proposal(call.tx, command.poll.id, seq)
+    must_differ(asked.text, command.text)
+    seq = record.note(call, "words.answered", command.poll, {"question": asked.question}, text=command.text)
+    own_texts.answer_proposal(call.tx, command.poll.id, seq)
     return Reply.of(saved(command.text))
 
 

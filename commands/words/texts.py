@@ -10,7 +10,7 @@ from bot.boundary import Door, Form, Reply
 from bot.endings import changed_since, undo_step
 from bot.feature import Call
 from bot.parse.spec import spec_of
-from bot.refusals import Refusal, WindowNeeded
+from bot.refusals import WindowNeeded, must_differ
 from bot.text import Bold, Text, verbatim
 from commands.words import statements
 from commands.words.commands import Set, Show
@@ -55,8 +55,7 @@ def set_texts(call: Call[Session], command: Set) -> Reply:
         return "" if typed in _NOTHING or (not typed and name in emptied) else typed or old
 
     texts = OwnTexts(*map(wanted, _PARAMETERS, before))
-    if texts == before:
-        raise Refusal(Text("Nothing was changed."))
+    must_differ(before, texts)
     reply = _save(call, before, texts)
     return Reply((*reply.blocks, Buttons(undo_step(call, Set, before=before, after=texts))))
 
