@@ -10,7 +10,7 @@ from datetime import date, datetime, timedelta
 from typing import Final
 
 from bot.frozen import frozen
-from bot.moments.checks import is_clear, is_date, lacks_day
+from bot.moments.checks import either, is_clear, is_date, lacks_day
 from bot.moments.lengths import in_units, span_in
 from bot.moments.periods import Period, read_period
 from bot.moments.phrases import NIGHT, read_moment
@@ -93,7 +93,10 @@ class Move:
         """What was typed, in phrases that can be read without knowing the thing. Several where it has to be asked.
         What is no date stays as it was typed."""
         try:
-            return tuple(dict.fromkeys(map(str, self._periods(typed)))) or (typed,)
+            periods = (
+                period for each in either(_new_date(typed)) or (typed,) for period in self._periods(each)
+            )
+            return tuple(dict.fromkeys(map(str, periods))) or (typed,)
         except (OverflowError, ValueError):  # Beyond the calendar, or no date: who reads it says so.
             return (typed,)
 

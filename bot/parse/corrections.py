@@ -162,6 +162,7 @@ def _free_texts(spec: Spec, given: Mapping[str, str]) -> list[Param]:
         if not param.required
         and param not in spec.positional
         and param.name != GROUP
+        and not param.kind.hidden
         and isinstance(param.kind, Line | Lines | Many)
         and not given.get(param.name)
     ]

@@ -17,6 +17,7 @@ from bot.moments.checks import (
     OF,
     REPEATS,
     SINCE,
+    either,
     is_date,
     is_hour,
     is_misspelt_date,
@@ -49,6 +50,7 @@ from bot.parse.word_kinds import (
     people,
     phrase_of,
     quoted_items,
+    sentence,
     takes_choice,
     takes_date,
     takes_list,
@@ -131,9 +133,19 @@ class WordPlacer:
         once, often = self._for_date(phrase.partition(" ")[0].casefold()), self.only(takes_rhythm)
         if often is not None and is_rhythm(phrase):
             return often
-        if once is None or not is_value(once, phrase):
+        if once is None or not is_value(once, phrase) or self._are_answers(phrase):
             return None
         return once if once.required or not self._for_choice(phrase) else None  # `90 minutes` is a length.
+
+    def _are_answers(self, phrase: str) -> bool:
+        """`monday or tuesday` are, where a list is free. `by monday or tuesday` is one date, which is asked about."""
+        return (
+            bool(self.free(takes_list) and either(phrase))
+            and phrase.split(maxsplit=1)[0].casefold() not in BOUNDS
+        )
+
+    def _is_one_time(self, phrase: str) -> bool:
+        return is_time(phrase) and not self._are_answers(phrase)
 
     def for_time_behind(self, phrase: str) -> Param | None:
         """The same behind other words: `Hall 2 friday` is no hour of Friday. `2 days before christmas` is one date."""
@@ -388,7 +400,7 @@ class WordPlacer:
         run = bare(words, mentions=self.only(takes_people) is not None) if self._spec.positional else ()
         param = self.only(takes_list) if run else None
         text = joined(run)
-        if param is None or is_time(text) or self._for_setting(run[0].text):  # `Africa/Dakar`
+        if param is None or self._is_one_time(text) or self._for_setting(run[0].text):  # `Africa/Dakar`
             return 0
         choice = self._for_choice(run[0].text) if run[0].text.islower() and run[1:] else None
         if choice is not None and (run[1].text[:1].isupper() or longest_time(run[1:])):
@@ -417,7 +429,8 @@ class WordPlacer:
         # `friday Pizza, Sushi` and `Pizza, Sushi, friday`
         is_begun = self.begins_value(each[0]) and not all(map(self.begins_value, each))
         self.unsure |= is_begun or (last and not any(others))
-        self.given[param.name] = text if read.also else join_list(read.items)
+        are_days = read.items[0].isdecimal() and either(text)  # `16 or 17 January`
+        self.given[param.name] = text if read.also else join_list(are_days or read.items)
         return taken
 
     def _take_times_in_a_row(self, param: Param, run: Sequence[Word]) -> int:
@@ -441,7 +454,7 @@ class WordPlacer:
             is_list = is_list and not any(word.name or is_mention(word) for word in words)
         elif 1 < len(words) < 4:
             is_list = True
-        if not is_list or not self._spec.positional or is_time(joined(words)):
+        if not is_list or not self._spec.positional or self._is_one_time(joined(words)):
             return None
         return self.only(takes_list)
 
@@ -583,7 +596,10 @@ class WordPlacer:
         if param is None or isinstance(param.kind, Many):
             return 0
         self.unsure |= len(texts) > 1  # `poll edit P-1 Third thing?`
-        self.given[param.name] = joined(run)
+        rest = words[len(run) :]
+        if rest and is_text(rest[0]) and not (texts[1:] or self.begins_value(rest[:1])):
+            run = [*takewhile(lambda word: not word.name, words)]  # `on behalf of "Harbour Co-op"`
+        self.given[param.name] = sentence(run)
         return len(run)
 
     def _names_another(self, words: Sequence[Word]) -> bool:

@@ -12,8 +12,8 @@ from bot.boundary import Reader
 from bot.commands import Moment
 from bot.feature import Call
 from bot.frozen import frozen
-from bot.moments import Ambiguous, NoSuchDay, Purpose, Unreadable, read_moment
-from bot.moments.checks import is_date, is_rhythm, lacks_day, without_pm
+from bot.moments import Ambiguous, NoSuchDay, Purpose, Reading, Unreadable, read_moment
+from bot.moments.checks import either, is_date, is_rhythm, lacks_day, without_pm
 from bot.moments.lengths import in_units, is_duration
 from bot.moments.moves import Move
 from bot.moments.periods import Period, read_period
@@ -54,6 +54,8 @@ class Schedule:
 def moment_in(typed: str, reader: Reader, now: datetime, purpose: Purpose) -> datetime:
     """Raises BadValue, whose cause is what the grammar raised."""
     try:
+        if len(readings := _of_either(typed, reader, now, purpose)) > 1:
+            raise Ambiguous(typed, readings)
         return _moment(typed, reader, now, purpose)
     except Ambiguous as ambiguous:
         raise BadValue(*which_moment(ambiguous, reader)) from ambiguous
@@ -65,6 +67,19 @@ def moment_in(typed: str, reader: Reader, now: datetime, purpose: Purpose) -> da
         example = Code(Text("friday 15:00"))
         text = Text("I do not understand the date “{typed}”. Try {example}.", typed=typed, example=example)
         raise BadValue(text) from unread
+
+
+def _of_either(
+    typed: str, reader: Reader, now: datetime, purpose: Purpose
+) -> tuple[tuple[str, Reading], ...]:
+    """All that `monday or tuesday` may mean, each with its spelling."""
+    found: list[tuple[str, Reading]] = []
+    for each in either(typed):
+        try:
+            found.append((each, Reading(_moment(each, reader, now, purpose), reader.zone)))
+        except Ambiguous as ambiguous:
+            found += ambiguous.readings
+    return tuple(found)
 
 
 def which_moment(ambiguous: Ambiguous, reader: Reader) -> tuple[Text, tuple[tuple[Words, str], ...]]:
@@ -81,6 +96,8 @@ def which_moment(ambiguous: Ambiguous, reader: Reader) -> tuple[Text, tuple[tupl
     else:
         labels = [Text("{day}", day=Day(at)) for at in ats]
     answers = tuple(zip(labels, spellings, strict=True))
+    if len(answers) > 2 and either(ambiguous.text):
+        return Text("Which one do you mean?"), answers
     if len(answers) > 2:
         period = pattern(BEFORE_PERIOD).sub("", ambiguous.text)
         return Text("Which day do you mean by “{period}”?", period=period), answers

@@ -11,6 +11,7 @@ from bot.boundary import Suggestion
 from bot.feature import Call, Suits, anything
 from bot.guesses import next_things
 from bot.moments.zones import rules_of
+from bot.parse.resolver import date_in
 from bot.parse.tokenizer import number_of
 from bot.refusals import WindowNeeded, not_found
 from bot.text import Code, Text
@@ -23,6 +24,7 @@ from storage.session import Session
 
 SUGGESTED = 100
 _REWORDS = r"(?i)\b(?:text|wording|reword|rename|say|read)\b(?:.*?(?: to(?: say| read)?|:))? (.+)"
+_QUOTED = r'["“«](.+)["”»]'
 _BEFORE = r"(?i)\b(\d{1,3}|an?|the|one) ?(m|h|d|w)(?:in\w*|ours?|rs?|ays?|eeks?)? (?:before|ahead of) (.+)"
 _MINUTES = {"m": 1, "h": 60, "d": 24 * 60, "w": 7 * 24 * 60}
 
@@ -65,8 +67,12 @@ def reread(call: Call[Session], first: FirstReading) -> None:
             at = (meeting.starts_at - timedelta(minutes=minutes)).astimezone(rules_of(call.reader.zone))
             given = {"text": text or meeting.about or which, "when": f"{at:%Y-%m-%d %H:%M}"}
             raise WindowNeeded(Add.path, {**given, "to": first.given.get("to", "me")})
-    elif new := re.match(r"(?i)change|edit|re(?:word|name)|n-?\d", first.words) and re.search(
-        _REWORDS, first.words
-    ):
-        for each in likely.named(call, suggest(call, "", anything), first.words)[:1]:
-            raise WindowNeeded(Add.path, {"instead": each.value, "text": new[1]})
+    elif re.match(r"(?i)change|edit|re(?:word|name)|n-?\d", first.words):
+        text = new[1] if (new := re.search(_REWORDS, first.words)) else ""
+        text = quoted[1] if (quoted := re.match(_QUOTED, text)) else text
+        when = date_in(call, first.words.replace(text, ""))[0] if text or not first.path else ""
+        given = {"text": text, "when": when}
+        for each in likely.named(call, suggest(call, "", anything), first.words)[: bool(text or when)]:
+            raise WindowNeeded(
+                Add.path, {"instead": each.value} | {name: v for name, v in given.items() if v}
+            )

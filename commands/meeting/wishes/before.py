@@ -22,7 +22,7 @@ from commands.meeting.commands import NEW_TIME, Answer
 from commands.meeting.planning import NOT_YOURS, changes
 from commands.meeting.running import leads
 from commands.meeting.topic_lines import listed_topics
-from commands.meeting.wishes.sentences import read_sentence, trimmed
+from commands.meeting.wishes.sentences import Sentence, read_sentence, trimmed
 from commands.meeting.wishes.talk import (
     CAN,
     CANCEL,
@@ -94,14 +94,19 @@ def before_start(talk: Talk) -> Iterator[Wish | Words]:
 
 
 def edits(talk: Talk) -> Iterator[Wish]:
-    """One wish with all that the sentence would change."""
+    """One wish with all that the sentence would change, or one for each of several times."""
     meeting = talk.meeting
     about = replaced(talk.text, meeting.about) or trimmed(talk.behind(_RENAME))
     said = read_sentence(talk.text.replace(about, "")) if about and about in talk.text else talk.sentence
     day = pattern(r"\b(?:on |this )?(?:\w+day|tomorrow)\b").search(talk.text)
     if day and not about and talk.has("{earlier}|{later}") and _starts(talk, day[0]) is None:
         said = read_sentence(talk.text.replace(day[0], ""))  # The day only names the meeting.
-    when, lasts = said.when.rpartition(" | ")[2], said.minutes
+    for when in said.when.split(" | "):
+        yield from _edit(talk, said, about, when)
+
+
+def _edit(talk: Talk, said: Sentence, about: str, when: str) -> Iterator[Wish]:
+    meeting, lasts = talk.meeting, said.minutes
     if said.length and not when:
         way = next((way for way, signs in _WAYS if talk.has(signs) and not talk.has(r"to \d+.*")), "")
         when, lasts = (f"{lasts} min {way}", "") if way else ("", lasts)

@@ -182,7 +182,7 @@ def _action(talk: Talk, text: str) -> Wish:
     said = read_sentence(re.sub(r"\bdue\b:?", "", text.replace(who, "")))
     task = pattern(r"^will | by$").sub("", said.rest)
     says = lines(in_marks(task), *(verbatim(each) for each in (who, said.when) if each))
-    given = {"text": task, "who": who, "due": said.when}
+    given = {"text": task, "who": who, "due": said.when.replace(" | ", " or ")}
     return talk.wish(talk.call.registry.commands["action add"].command, says, **given)
 
 

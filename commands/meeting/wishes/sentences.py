@@ -11,7 +11,7 @@ from typing import Final
 
 from bot.frozen import frozen
 from bot.guesses import is_talk
-from bot.moments.checks import is_date, is_misspelt_date, is_time, lacks_day
+from bot.moments.checks import either, is_date, is_misspelt_date, is_time, lacks_day
 from bot.moments.lengths import is_duration, minutes_in
 from bot.moments.moves import changes_date
 from bot.moments.periods import read_period
@@ -152,7 +152,7 @@ def _kind(phrase: str) -> str:
     if not phrase or phrase.isdecimal() or re.fullmatch(_NO_TIME, phrase):
         return ""
     if pattern(r"\b(?:{or}|{not})\b|\|").search(phrase):
-        return ""
+        return "time" if either(phrase) else ""
     if phrase.isalpha() and phrase.islower() and len(phrase) > len("month") and is_misspelt_date(phrase):
         return "time"
     return "length" if is_duration(phrase) else "time" if read_period(phrase) or changes_date(phrase) else ""
@@ -172,7 +172,7 @@ def _when(pieces: Sequence[tuple[str, str]]) -> str:
             times[-1] = _corrected(last, time)
         elif not last or pattern(_OR).search(between):
             times.append(time)
-    return " | ".join(times)
+    return " | ".join(each for time in times for each in either(time) or (time,))
 
 
 def _completes(first: str, second: str) -> bool:
