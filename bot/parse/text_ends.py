@@ -39,6 +39,7 @@ _ABOUT: Final = one_of("to about that of")
 """Words between the person and the text: `remind everyone about lunch`."""
 _OF: Final = one_of("to of")
 """What joins a text to whom it is told: `remind me to call`."""
+_OR: Final = one_of("or")
 _AROUND: Final = one_of("before after")
 _ARTICLES: Final = one_of("a an the my our")
 _LONGEST_SETTING: Final = 4
@@ -209,8 +210,8 @@ class TextTrimmer(WordPlacer):
             param = self.for_time_behind(phrase)
             if param is None:
                 continue
-            if is_rhythm(phrase_of(words[start - 1 :])):
-                return 0  # Nobody does an action `every friday`.
+            if is_rhythm(phrase_of(words[start - 1 :])) or words[start - 1].text.casefold() in _OR:
+                return 0  # Nobody does an action `every friday`, and no text ends with "or".
             if OF.has_any((words[start].text.casefold(), words[start - 1].text.casefold())):
                 if is_clear(phrase):
                     return 0
