@@ -11,7 +11,7 @@ from collections.abc import Callable, Sequence
 from itertools import takewhile
 from typing import Final
 
-from bot.commands import Flag, Length, Lines, Many, Moment, Record
+from bot.commands import Flag, Length, Lines, Many, Record
 from bot.moments.checks import (
     BOUNDS,
     OF,
@@ -222,35 +222,6 @@ class WordPlacer:
         if takes_rhythm(param) and not takes_date(param):  # `every 2 weeks from 4 january`
             run = [*takewhile(lambda word: word.text.casefold() not in SINCE, run)]
         return next((end for end in range(len(run), 0, -1) if is_value(param, phrase_of(run[:end]))), 0)
-
-    def find(self, param: Param, words: Sequence[Word]) -> tuple[int, int] | None:
-        """The start and the end of its value, if its kind tells: first, behind a little word, or last. Only what says
-        how often is also found between others: `host every monday from 4 january`."""
-        is_often = takes_rhythm(param) and not takes_date(param)
-        quoted = (
-            place for place, word in enumerate(words) if is_often and is_text(word) and is_rhythm(word.text)
-        )
-        if (place := next(quoted, None)) is not None:
-            return place, place + 1  # `host "every 2 weeks" monday`
-        if isinstance(param.kind, Moment) and param.kind.several:  # Its title may be on both sides.
-            found = ((start, start + self.length(param, words[start:])) for start in range(len(words)))
-            start, end = max(found, key=lambda span: span[1] - span[0])
-            return (start, end) if end > start else None
-        for start in (0, 1):
-            if (start == 0 or self.is_little(words[0])) and (taken := self.length(param, words[start:])):
-                return start, start + taken
-        starts = range(max(1, len(words) - LONGEST_DATE), len(words))
-        spans = ((start, start + self.length(param, words[start:])) for start in starts)
-        return next(
-            ((start, end) for start, end in spans if end == len(words) or (is_often and end > start)), None
-        )
-
-    def without(self, words: Sequence[Word], start: int, end: int) -> Sequence[Word]:
-        """The words without those of a value and the little word before it."""
-        before = words[:start]
-        if before and self.is_little(before[-1]):
-            before = before[:-1]
-        return [*before, *words[end:]]
 
     def is_little(self, word: Word) -> bool:
         """Whether a word says nothing by itself, such as `for` before a person."""

@@ -18,14 +18,17 @@ from bot.parse.word_kinds import (
     LONGEST_DATE,
     MARKS,
     is_mention,
+    is_text,
     joined,
     joins_people,
     longest_time,
     meant,
     people,
     phrase_of,
+    takes_date,
     takes_list,
     takes_people,
+    takes_rhythm,
     takes_time,
 )
 from bot.text.vocabulary import one_of, pattern
@@ -80,6 +83,35 @@ def _everyone(kind: Choice, words: Sequence[Word]) -> tuple[str, int]:
 
 class TextTrimmer(WordPlacer):
     """Takes other values off the ends of a text. Where they may belong to the text after all, it is `unsure`."""
+
+    def find(self, param: Param, words: Sequence[Word]) -> tuple[int, int] | None:
+        """The start and the end of its value, if its kind tells: first, behind a little word, or last. Only what says
+        how often is also found between others: `host every monday from 4 january`."""
+        is_often = takes_rhythm(param) and not takes_date(param)
+        quoted = (
+            place for place, word in enumerate(words) if is_often and is_text(word) and is_rhythm(word.text)
+        )
+        if (place := next(quoted, None)) is not None:
+            return place, place + 1  # `host "every 2 weeks" monday`
+        if isinstance(param.kind, Moment) and param.kind.several:  # Its title may be on both sides.
+            found = ((start, start + self.length(param, words[start:])) for start in range(len(words)))
+            start, end = max(found, key=lambda span: span[1] - span[0])
+            return (start, end) if end > start else None
+        for start in (0, 1):
+            if (start == 0 or self.is_little(words[0])) and (taken := self.length(param, words[start:])):
+                return start, start + taken
+        starts = range(max(1, len(words) - LONGEST_DATE), len(words))
+        spans = ((start, start + self.length(param, words[start:])) for start in starts)
+        return next(
+            ((start, end) for start, end in spans if end == len(words) or (is_often and end > start)), None
+        )
+
+    def without(self, words: Sequence[Word], start: int, end: int) -> Sequence[Word]:
+        """The words without those of a value and the little word before it."""
+        before = words[:start]
+        if before and self.is_little(before[-1]):
+            before = before[:-1]
+        return [*before, *words[end:]]
 
     def is_no_text(self, words: Sequence[Word], text: Param) -> bool:
         """Whether all words may be other values: `action @ben friday`, `object P-1 concern`."""
