@@ -103,7 +103,7 @@ class PostOffice:
 def _subject(message: Message) -> str:
     marks = {Seen: " (read)", Flagged: " (set aside)"}
     assert message._content is not None
-    subject = message._content.header.parsed.subject or ""
+    subject = str(message._content.header.parsed.subject or "")
     return subject + "".join(marks.get(flag, "") for flag in message.permanent_flags)
 
 
