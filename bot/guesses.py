@@ -24,7 +24,7 @@ from bot.feature import Call
 from bot.moments import Purpose
 from bot.moments.lengths import is_duration
 from bot.moments.moves import Move
-from bot.offers import EDIT, YES, ask_about_all, confirmation
+from bot.offers import EDIT, ask_about_all, confirmation
 from bot.parse import drafts
 from bot.parse.resolver import check_typed, date_in
 from bot.parse.schedule import moment_in
@@ -47,10 +47,10 @@ def _any_of(words: str) -> str:
 
 
 _CORRECTS: Final = _any_of(
-    "(?:(?:{no}|{or}|oh)[, ]+)?(?:{sorry}|{actually}|{i mean}t?|{never mind}|oops|instead(?! of)|nvm|hm+|make that)"
+    "(?:(?:{no}|{or}|oh)[, ]+)?(?:{sorry}|{actually}|{i mean}|{never mind}|instead(?! of)|nvm|hm+|make that)"
     r"|(?:no|oh)[, ]+wait|wait[, ]+no|(?:^|(?<=, ))(?:wait|{no}|{not})(?=,|$| \d)|(?<=, ){not}"
 )
-_POLITE: Final = _any_of("{please}|{thanks}|kindly|thank you|pls|plz|thx|cheers|{regards}")
+_POLITE: Final = _any_of("{please}|{thanks}|{regards}")
 _ME: Final = _any_of("{i}|{me}|{my}|mine|myself")
 _PERSON: Final = _ME + "|" + _any_of("you|your|(?-i:[Uu]s)|(?-i:[Ii]t)")
 _WE: Final = _any_of("{we}|{our}")
@@ -148,13 +148,13 @@ def ask_first(call: Call[T], ready: PreparedCommand[T]) -> Reply | None:
         return None
     command, typed = spec.command, {**given, WINDOW: "yes"} if ready.unsure else given
     title = command.title or command.about
-    buttons = [_button(call, (command.submit or title, spec, typed), Style.PRIMARY)]
-    buttons += [_button(call, each) for each in others]
+    buttons = [likely.offer(call, command.submit or title, spec, typed, style=Style.PRIMARY)]
+    buttons += [likely.offer(call, *each) for each in others]
     if command.opposite and not others:
         opposite, thing = spec_of(call.registry.commands[command.opposite].command), spec.positional[0].name
         named = {thing: given[thing]} if thing in given else {}
-        buttons.append(_button(call, (opposite.command.title or opposite.command.about, opposite, named)))
-    buttons.append(Button(Text("Edit"), EDIT, (("draft", drafts.keep(call, spec, given)),)))
+        buttons.append(likely.offer(call, opposite.command.title or opposite.command.about, opposite, named))
+    buttons.append(likely.offer(call, Text("Edit"), spec, given, EDIT))
     said = (
         labelled(each.kind.label or each.kind.about, Text("“{text}”", text=given[each.name][:_LONGEST]))
         for each in spec.params
@@ -167,8 +167,7 @@ def ask_first(call: Call[T], ready: PreparedCommand[T]) -> Reply | None:
         blocks = (*there[1:], Paragraph(Text("Or is it something new?")), *new)
         if likely.asks(text) and text[0].islower() and "?" not in text:
             return Reply(blocks, Why.INCOMPLETE, reader=call.reader)  # What is shown is the answer.
-    asked = Paragraph(Text("Nothing was changed yet. Do you mean this?"))
-    return Reply((asked, *blocks), Why.INCOMPLETE, reader=call.reader)
+    return Reply((Paragraph(likely.DO_YOU_MEAN), *blocks), Why.INCOMPLETE, reader=call.reader)
 
 
 def confirm(call: Call[T], ready: PreparedCommand[T]) -> Reply | None:
@@ -316,11 +315,6 @@ def _corrected(call: Call[T], first: str, second: str) -> Sequence[str]:
     return (second,)
 
 
-def _button(call: Call[T], reading: Reading, style: Style = Style.PLAIN) -> Button:
-    label, spec, given = reading
-    return Button(label, YES, (("draft", drafts.keep(call, spec, given)),), style)
-
-
 def with_buttons(call: Call[T], kind: str, things: Sequence[Suggestion]) -> Sequence[Block]:
     """These things as they are shown: they have a button for all that can be done with them."""
     for path in (f"{kind} next", f"{kind} show", f"{kind} list") if things else ():
@@ -331,5 +325,5 @@ def with_buttons(call: Call[T], kind: str, things: Sequence[Suggestion]) -> Sequ
         thing = ((kind, key),) if path.endswith("show") else ()
         with suppress(Refusal):
             shown = press_button(call, Button(handler.command.about, path, thing))
-            return Paragraph(Text("Or is it about this?")), *likely.blocks(call, kind, things, shown.blocks)
+            return Paragraph(likely.OR_THIS), *likely.blocks(call, kind, things, shown.blocks)
     return ()

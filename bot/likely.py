@@ -12,7 +12,7 @@ from difflib import get_close_matches
 from functools import partial
 from typing import Final
 
-from bot.blocks import Block, Button, Buttons, Paragraph, button
+from bot.blocks import Block, Button, Buttons, Paragraph, Style, button
 from bot.boundary import Suggestion
 from bot.commands import Person, Record
 from bot.feature import Call, Handler, anything, passes
@@ -31,6 +31,9 @@ from bot.text.short import cut
 from bot.text.vocabulary import spelt_out
 from bot.text.writer import PlainMarkup, write
 
+DO_YOU_MEAN: Final = Text("Nothing was changed yet. Do you mean this?")
+OR_THIS: Final = Text("Or is it about this?")
+QUOTED: Final = '["“«](.+?)["”»]'
 _MOST_WORDS, _MOST_WISHES, _MOST_THINGS = 40, 4, 2
 _LONGEST_LABEL: Final = 45
 """Characters of a thing's name on a button, which has room for 75 in Slack."""
@@ -56,9 +59,21 @@ def asks(typed: str) -> bool:
     return _ASKS.match(typed) is not None
 
 
-def offer(call: Call[T], label: Words, spec: Spec, given: Mapping[str, str], path: str = YES) -> Button:
+def quoted_in(text: str) -> str:
+    """The last words in quotes, if there are any."""
+    return "".join(re.findall(QUOTED, text)[-1:])
+
+
+def offer(
+    call: Call[T],
+    label: Words,
+    spec: Spec,
+    given: Mapping[str, str],
+    path: str = YES,
+    style: Style = Style.PLAIN,
+) -> Button:
     """A button that performs a command with values as people type them. With `EDIT` it opens its window."""
-    return Button(label, path, (("draft", drafts.keep(call, spec, given)),))
+    return Button(label, path, (("draft", drafts.keep(call, spec, given)),), style)
 
 
 def typed_words(call: Call[T]) -> list[str]:

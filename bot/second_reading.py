@@ -8,12 +8,12 @@ from __future__ import annotations
 import re
 from collections.abc import Callable
 
+from bot import likely
 from bot.addresses import AccountRef
 from bot.blocks import Block, Button, Buttons, Paragraph, Style
 from bot.boundary import Answer, Form, Reply, Request
 from bot.feature import Call, Registry
-from bot.offers import EDIT, YES
-from bot.parse import drafts
+from bot.offers import EDIT
 from bot.parse.command_finder import ROOT
 from bot.parse.spec import spec_of
 from bot.parse.synonyms import first_words_meant
@@ -50,15 +50,13 @@ def with_offers(call: Call[T], wishes: Wishes) -> Reply:
     """Each button has a draft."""
     offers: list[Block] = []
     for wish in wishes.offers:
-        command, draft = wish.command, (("draft", drafts.keep(call, spec_of(wish.command), wish.given)),)
-        title = command.submit or command.title or command.about
-        do = Button(wish.label or title, YES, draft, Style.PLAIN if offers else Style.PRIMARY)
+        command, style = wish.command, Style.PLAIN if offers else Style.PRIMARY
+        label = wish.label or command.submit or command.title or command.about
+        do = likely.offer(call, label, spec_of(command), wish.given, style=style)
         if wish.says is None:
             offers.append(Buttons((do,)))
         else:
-            offers += [Paragraph(wish.says), Buttons((do, Button(Text("Edit"), EDIT, draft)))]
-    asked = (
-        Text("Or is it about this?") if wishes.before else Text("Nothing was changed yet. Do you mean this?")
-    )
+            offers += [Paragraph(wish.says), Buttons((do, Button(Text("Edit"), EDIT, do.values)))]
+    asked = likely.OR_THIS if wishes.before else likely.DO_YOU_MEAN
     blocks = (*wishes.before, *([Paragraph(asked)] if offers else []), *offers, *wishes.after)
     return Reply(call.registry.offered(call.tx, blocks), wishes.why, reader=call.reader)

@@ -14,12 +14,13 @@ from typing import Final
 
 from bot.frozen import frozen
 from bot.text.catalog import SOURCE, folded
-from bot.text.vocabulary import reading, vocabulary
+from bot.text.vocabulary import reading, vocabulary, with_same
 
 WEEKDAYS: Final = ("mon", "tue", "wed", "thu", "fri", "sat", "sun")
 
 ENGLISH: Final = {
-    "": "please, pls, plz, pretty please, inclusive, included, during the day, on, due, due date, per, "
+    "": f"{', '.join(with_same('please'))}, pretty please, inclusive, included, during the day, on, due, "
+    "due date, per, "
     "on the same day, on the hour, local time, my time, our time, no later than, not later than, "
     "at the latest, on or before, by or before, without fail",
     "the": "the",
@@ -166,11 +167,12 @@ ENGLISH: Final = {
     "semiannually",
 }
 ENGLISH_ANSWERS: Final = {
-    "": "for sure, then, tops, kindly, hopefully, yes, just, set it for, say, let's say, lets say, "
+    "": f"{', '.join(with_same('thanks'))}, "
+    "for sure, then, tops, hopefully, yes, just, set it for, say, let's say, lets say, "
     "shall we say, let's do, lets do, how about, what about, make it, preferably, i think, would be good, "
     "would be great, works, is fine, closes, closing, latest, the latest, by latest, at latest, "
-    "by the latest, or earlier, or sooner, or before, max, sharp, exactly, precisely, or so, thanks, "
-    "thank you, thx, ty, if possible, ideally, remind me, deadline, deadline is, due date, ok, only, "
+    "by the latest, or earlier, or sooner, or before, max, sharp, exactly, precisely, or so, "
+    "ty, if possible, ideally, remind me, deadline, deadline is, due date, ok, only, "
     "starting, beginning on, actually",
     "at": "like",
     "cob": "close, closing time",

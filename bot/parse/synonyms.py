@@ -160,7 +160,7 @@ OUR_GROUP: Final = one_of("the this our group")
 """What says nothing behind `leave` and `join`."""
 BEFORE_IDS: Final = one_of("on in for to of about a the my poll vote action")
 """Words before a short id: `vote yes on poll P-1`."""
-POLITE: Final = one_of("sorry please pls thanks oops unfortunately")
+POLITE: Final = one_of("sorry please thanks unfortunately")
 """They change nothing."""
 FILLERS: Final = POLITE | one_of("ok okay fine now then it that with me again everyone all")
 """Behind a phrase that says all."""

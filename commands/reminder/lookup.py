@@ -24,7 +24,6 @@ from storage.session import Session
 
 SUGGESTED = 100
 _REWORDS = r"(?i)\b(?:text|wording|reword|rename|say|read)\b(?:.*?(?: to(?: say| read)?|:))? (.+)"
-_QUOTED = r'["“«](.+)["”»]'
 _BEFORE = r"(?i)\b(\d{1,3}|an?|the|one) ?(m|h|d|w)(?:in\w*|ours?|rs?|ays?|eeks?)? (?:before|ahead of) (.+)"
 _MINUTES = {"m": 1, "h": 60, "d": 24 * 60, "w": 7 * 24 * 60}
 
@@ -69,7 +68,7 @@ def reread(call: Call[Session], first: FirstReading) -> None:
             raise WindowNeeded(Add.path, {**given, "to": first.given.get("to", "me")})
     elif re.match(r"(?i)change|edit|re(?:word|name)|n-?\d", first.words):
         text = new[1] if (new := re.search(_REWORDS, first.words)) else ""
-        text = quoted[1] if (quoted := re.match(_QUOTED, text)) else text
+        text = quoted[1] if (quoted := re.match(likely.QUOTED, text)) else text
         when = date_in(call, first.words.replace(text, ""))[0] if text or not first.path else ""
         given = {"text": text, "when": when}
         for each in likely.named(call, suggest(call, "", anything), first.words)[: bool(text or when)]:

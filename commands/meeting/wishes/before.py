@@ -8,6 +8,7 @@ from contextlib import suppress
 from difflib import get_close_matches
 from typing import Final
 
+from bot.likely import quoted_in
 from bot.moments import Purpose
 from bot.moments.lengths import span_in
 from bot.parse.schedule import moment_in, with_present
@@ -31,7 +32,6 @@ from commands.meeting.wishes.talk import (
     REMOVE,
     Talk,
     in_marks,
-    quoted_in,
     replaced,
 )
 from storage import meetings

@@ -7,11 +7,11 @@ from collections.abc import Iterator
 from dataclasses import replace
 from typing import Final
 
-from bot.blocks import Button, Buttons
+from bot.blocks import Buttons
 from bot.boundary import Reply
 from bot.feature import Call
+from bot.likely import offer, quoted_in
 from bot.offers import EDIT
-from bot.parse import drafts
 from bot.parse.spec import spec_of
 from bot.parse.tokenizer import join_list
 from bot.text import Text, Words, verbatim
@@ -31,7 +31,6 @@ from commands.meeting.wishes.talk import (
     REMOVE,
     Talk,
     in_marks,
-    quoted_in,
     replaced,
 )
 from storage.session import Session
@@ -39,7 +38,7 @@ from storage.session import Session
 _END: Final = (
     r"^cancel$|{end}(?:ed|meeting)?|adjourn\w*|finish\w*|clos(?:e|ed|ing)|wrap\w*|stop|that is (?:it|all)|(?:are"
     r"|all) done|we.re done"
-    r"|is over|bye|thanks (?:all|everyone)|call it a day|conclude\w*"
+    r"|is over|bye|{thanks} (?:all|everyone)|call it a day|conclude\w*"
 )
 _ONWARD: Final = (
     r"(?:end|close|finish\w*) (?:this |the )?(?:topic|item)|next (?:agend\w+"
@@ -53,7 +52,7 @@ _SPEAK: Final = (
 _SPEAKS_ONESELF: Final = (
     r"{i}|{me}|{my}|respond|reply|after|^spe+a?k(?! \S+ (?:has|wants|would|raised|asks|too|next)\b)"
 )
-_THANKED: Final = r"\b(?:{thanks}|thank you|thx|cheers),? (\S+)"
+_THANKED: Final = r"\b{thanks},? (\S+)"
 _MOST_WORDS: Final = 20
 """Of a note that is searched for a date. That takes time, and others wait."""
 _DECIDED: Final = (
@@ -63,14 +62,14 @@ _ACTION: Final = (
     r"^(?:(?:add |new |note )?action(?: item| point)?|todo|to-do|task|ai|ap|assign)\b(?: for| on)?"
 )
 _NOTE: Final = (
-    r"^(?:(?:please|add|an?|take|make) )*(?:{note}|not|info|minute|write down|record|for the (?:record"
+    r"^(?:(?:{please}|add|an?|take|make) )*(?:{note}|not|info|minute|write down|record|for the (?:record"
     r"|minutes))\b(?: that)?"
 )
 _INTO_NOTES: Final = (
     r"^.*\b(?:(?:write|note|jot|take) (?:\w+ )?down|note|minute|record) that\b(?= \w)|"
-    r"(?:please )?(?:put|add|write) (?:that |this |it )?(?:in|into|to) the (?:notes|minutes)"
+    r"(?:{please} )?(?:put|add|write) (?:that |this |it )?(?:in|into|to) the (?:notes|minutes)"
     r"|for the (?:record|minutes|notes)|note (?:that|this|it)(?: down)?$|^(?:minutes|notes):? add"
-    r"|(?:please )?let the record \w+ that"
+    r"|(?:{please} )?let the record \w+ that"
 )
 _EDITS: Final = r"^{note} (?:edit|amend|fix|correct)\b(?: \d+\b)?"
 _WRONG: Final = (
@@ -159,9 +158,7 @@ def note_or_action(call: Call[Session], command: commands.Note) -> Reply:
     if call.request.draft or len(command.text.split()) > _MOST_WORDS or not (task := _task(talk)):
         return reply
     wish = _action(talk, task)
-    make = Button(
-        Text("Make action"), EDIT, (("draft", drafts.keep(call, spec_of(wish.command), wish.given)),)
-    )
+    make = offer(call, Text("Make action"), spec_of(wish.command), wish.given, EDIT)
     said, undo, *rest = reply.blocks
     return replace(reply, blocks=(said, undo, Buttons((make,)), *rest))
 

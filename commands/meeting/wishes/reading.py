@@ -40,7 +40,7 @@ from storage.session import Session
 _MOST, _LONGEST = 3, 600
 """Wishes that are offered, and characters that are read."""
 _ID: Final = r"(?i)\bM-?\d{1,9}\b:?"
-_CALLED: Final = r"(?i)^(?:zakim|rrsagent|convenor|bot|hi|hey|hello|ok|okay)\b[,:]? |^#|^/meet\w* "
+_CALLED: Final = r"^(?:zakim|rrsagent|convenor|bot|{hello}|ok|okay)\b[,:]? |^#|^/meet\w* "
 _QUESTION: Final = (
     r"^(?:{who}|what|when|where|which|how|at what|is|are|did|was|were|has|any\w*|do (?:we|i|you))\b|^q\?|^\w+\?$"
     r"|\b(?:show|send|see|circulate|give|get|remind) (?:me|us)\b|\blist of\b|\b(?:when|where|who)\?"
@@ -91,7 +91,7 @@ def read(call: Call[Session], first: FirstReading) -> Wishes | None:
     if call.seat_or_none is None or len(first.words) > _LONGEST:
         return None
     read_also(first.words)
-    text = re.sub(_CALLED, "", " ".join(re.sub(_ID, "", first.words).split()))
+    text = pattern(_CALLED).sub("", " ".join(re.sub(_ID, "", first.words).split()))
     sentence, is_new = read_sentence(text), first.path == commands.Plan.path or first.name == "meet"
     meeting = _meeting_meant(call, first.words)
     is_question = bool(pattern(_QUESTION).search(spelt_out(text))) and not has_any(

@@ -11,6 +11,7 @@ from typing import Final
 
 from bot.frozen import frozen
 from bot.guesses import is_talk
+from bot.likely import QUOTED
 from bot.moments.checks import either, is_date, is_misspelt_date, is_time, lacks_day
 from bot.moments.lengths import is_duration, minutes_in
 from bot.moments.moves import changes_date
@@ -35,30 +36,31 @@ _INVITATION: Final = (
     r"|, as \w+ prefers?\b"
     r"|(?<=subject: )(?:(?:fwd?|re|invitation)(?::| -) )+|(?<=wait) that['’]?s \w+"
 )
-_TAKEN_BACK: Final = (
-    r"\b(?:{no}|{sorry}|{actually}|{i mean}t?|wait|oops|make (?:that|it)|scratch that|rather|{to})\b|->|→"
-)
+_CORRECTS: Final = "{sorry}|{actually}|{i mean}|make (?:that|it)|wait"
+_TAKEN_BACK: Final = rf"\b(?:{{no}}|{_CORRECTS}|scratch that|rather|{{to}})\b|->|→"
 _OLD: Final = r"\b(?:{not}|{instead of}|rather than|was|(?:cannot|can['’]?t) (?:do|make))$"
 _OR: Final = r"\b{or}\b|[|/,;]|^$"
 _NO_TIME: Final = r"(?i)may|(?:a )?second|march|(?:the |our |a )?\w+ly|UTC .*"
 """Alone, these are parts of a title."""
 _CLOCK: Final = r"(?i)\d[:h]\d\d|\d ?[ap]\.?m|noon|\bat \d|^(?:mon|tue|wed|thu|fri|sat|sun)\w* \d\d?$"
+_MONTH: Final = r"(?:jan|feb)(?:r?uary)?|mar(?:ch)?|apr(?:il)?|may|june?|july?|aug(?:ust)?|(?:sept?|oct|nov|dec)(?:ember|ober)?"
 _RESPELT: Final = (
     (r"(?<!every )\b([a-z]+day)s (?=\d|at )", r"every \1 "),
     (r"(?:\bwith|^)(?:(?:,| and)? ?<?@\S+)+", ""),
     (r"-*(?:duration|length|lasts)[:= ]+(\d+)(?= --| \w+[:=]|$)", r"\1 min"),
     (r"(\d+) (more|extra) (min\w*|hours?)", r"\1 \3 \2"),
-    (r"\b({sorry}|{actually}|{i mean}t?|make (?:that|it)|wait),? (\d\d?)(?=,|$)", r"\1 \2:00"),
+    (rf"\b({_CORRECTS}),? (\d\d?)(?=,|$)", r"\1 \2:00"),
     (r"\(((?:{actually}|{sorry}|{no}|{or}|{i mean})\b[^()]*)\)", r"\1"),
+    (rf"\b({_MONTH}) (\d\d? or \d\d?)(?![\w:.])", r"\2 \1"),  # These are no hours.
     (r"(?<![:.\d])(\d\d?)(?= or \d\d?(?: or |,|$))|(?<=\bor )(\d\d?)(?=,|$| or )", r"\1\2:00"),
     (r"(?:(?<=\bor )|(?<=sorry )|(?<=that ))([1-6]):00\b(?! ?[ap]m)", r"\1pm"),
     (r"\b([01]\d|2[0-3])([0-5]\d)Z\b", r"\1:\2 UTC"),
     (f'{_LABEL}|"', " "),
 )
 _LITTLE: Final = (
-    r"(?:{please}|pls|plz|{thanks}|thank you|thx|kindly|ok|okay|hi|hey|hello|so|um+|{sorry}|{actually}|{i mean}t?|oops"
-    r"|wait|no|not|or|and|either|maybe|say|on|at|in|for|from|to|is|of|via|with|around|about|re|sometime|lasting|duration"
-    r"|instead|make (?:that|it)|(?:the |zoom )?link(?: tb[acd])?|whichever \w+(?: \w+)?"
+    rf"(?:{{please}}|{{thanks}}|{{hello}}|{_CORRECTS}|ok|okay|so|um+"
+    r"|no|not|or|and|either|maybe|say|on|at|in|for|from|to|is|of|via|with|around|about|re|sometime|lasting|duration"
+    r"|instead|(?:the |zoom )?link(?: tb[acd])?|whichever \w+(?: \w+)?"
     r"|options|hs|same (?:time|hour)|[^\w\s,]+)"
 )
 _ASKS_FOR_ONE: Final = (
@@ -91,7 +93,7 @@ def read_sentence(text: str) -> Sentence:
     link = found[1] if (found := re.search(LINK, text)) else ""
     link = re.sub(r"(?i)^(https?://)?", lambda scheme: scheme[0].lower() or "https://", link) if link else ""
     text = pattern(_INVITATION).sub(" ", re.sub(LINK, " ", " ".join(text.split()))).strip()
-    named = pattern(f"{_TITLE}(.+?)(?={_LABEL}|$)").search(text) or re.search('["“«](.+?)["”»]', text)
+    named = pattern(f"{_TITLE}(.+?)(?={_LABEL}|$)").search(text) or re.search(QUOTED, text)
     if (
         named
         and not is_time(named[1].strip(_SIGNS))

@@ -85,10 +85,6 @@ def has_any(words: str, text: str) -> bool:
     return pattern(rf"(?<!\w)(?:{words})(?!\w)").search(spelt_out(text)) is not None
 
 
-def quoted_in(text: str) -> str:
-    return "".join(re.findall('["“«](.+?)["”»]', text)[-1:])
-
-
 def in_marks(text: str) -> Words:
     return Text("“{text}”", text=text)
 

@@ -21,7 +21,7 @@ _WORDS: Final[Mapping[str, EnglishWords]] = {
 }
 """Fewer than people can type in a chat: "ok" may also mean that the e-mail has arrived."""
 _BECAUSE: Final = r"[\s,;:.–—-](?={because}\b)"
-_SALUTATION: Final = r"(?:{dear}|{hello}|hi|good (?:morning|afternoon|evening))\b.{0,40}?[,.!:\n，！：،]\s*"
+_SALUTATION: Final = r"(?:{dear}|{hello}|good (?:morning|afternoon|evening))\b.{0,40}?[,.!:\n，！：،]\s*"
 _STOP: Final = r"[,.!，。！،]"
 """Behind it, a line may go on with the answer once more, or with a greeting."""
 _RESERVED: Final = (
@@ -31,7 +31,7 @@ _RESERVED: Final = (
 """Words that take back a part of what was said."""
 _DENIED: Final = r"\b(?:{no}|{not}|{never}|object|objection|{yes}|{abstain})\b|n't\b"
 _GREETING: Final = (
-    r"\b(?:(?:with )?(?:kind |best |warm |many )?(?:{regards}|wishes|greetings|{thanks})|cheers|thank you|best"
+    r"\b(?:(?:with )?(?:kind |best |warm |many )?(?:{regards}|wishes|greetings|{thanks})|best"
     r"|sincerely|{sent from}|get outlook)\b"
 )
 _SHORT: Final = 7
