@@ -43,7 +43,10 @@ _OR: Final = r"\b{or}\b|[|/,;]|^$"
 _NO_TIME: Final = r"(?i)may|(?:a )?second|march|(?:the |our |a )?\w+ly|UTC .*"
 """Alone, these are parts of a title."""
 _CLOCK: Final = r"(?i)\d[:h]\d\d|\d ?[ap]\.?m|noon|\bat \d|^(?:mon|tue|wed|thu|fri|sat|sun)\w* \d\d?$"
-_MONTH: Final = r"(?:jan|feb)(?:r?uary)?|mar(?:ch)?|apr(?:il)?|may|june?|july?|aug(?:ust)?|(?:sept?|oct|nov|dec)(?:ember|ober)?"
+_MONTH: Final = (
+    r"(?:jan|feb)(?:r?uary)?|mar(?:ch)?|apr(?:il)?|may|june?|july?|aug(?:ust)?"
+    r"|(?:sept?|oct|nov|dec)(?:ember|ober)?"
+)
 _RESPELT: Final = (
     (r"(?<!every )\b([a-z]+day)s (?=\d|at )", r"every \1 "),
     (r"(?:\bwith|^)(?:(?:,| and)? ?<?@\S+)+", ""),
