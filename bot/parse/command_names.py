@@ -43,7 +43,12 @@ class CommandNames:
         self._by_path = {path: spec for path, spec in paths if path not in one_word}
         self._depth = max((path.count(" ") + 1 for path in self._by_path), default=1)
         """Words in the longest path."""
-        self._nouns = {path.partition(" ")[0] for path in self._paths if " " in path}
+        self._commands: dict[str, list[Spec]] = {}
+        """By their nouns."""
+        for path in self._paths:
+            if " " in path:
+                self._commands.setdefault(path.partition(" ")[0], []).append(self._by_path[path])
+        self._nouns = set(self._commands)
         self._noun_of = {name: spec.path.partition(" ")[0] for name, spec in self._short.items()}
         self._noun_of |= {noun: noun for noun in self._nouns}
         """The noun for the first word of a line: "poll" for "poll" and for "vote"."""
@@ -66,7 +71,7 @@ class CommandNames:
 
     def _commands_of(self, noun: str) -> list[Spec]:
         """The commands about a kind of thing."""
-        return [self._by_path[path] for path in self._paths if path.startswith(f"{noun} ")]
+        return self._commands.get(noun, [])
 
     def _verbs_of(self, noun: str) -> dict[str, str]:
         """Our own verbs behind a noun, each with its path."""

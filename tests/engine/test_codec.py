@@ -53,8 +53,9 @@ from bot.text import (
     Words,
     verbatim,
 )
+from tests.strategies import CHARACTERS
 
-TEXT = st.text(max_size=20)
+TEXT = st.text(CHARACTERS, max_size=20)
 NAMES = st.text("abcn_", min_size=1, max_size=4) | st.just("self") | st.just("source")
 OFFSETS = st.integers(-14 * 60, 14 * 60).map(lambda minutes: timezone(timedelta(minutes=minutes)))
 MOMENTS = st.datetimes(timezones=OFFSETS)

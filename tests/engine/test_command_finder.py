@@ -22,12 +22,13 @@ from commands import FEATURES
 from storage.session import Session
 from tests import lines as table
 from tests.engine import tea
+from tests.tables import each_row
 
 ENGINE: Engine[Session] = Engine(Registry(FEATURES), None, SystemClock(), new_key)  # type: ignore[arg-type]
 """Reading needs no store."""
 
 
-@pytest.mark.parametrize(
+@each_row(
     ("typed", "path", "rest"),
     [
         ("poll close P-1", "poll close", "P-1"),
@@ -172,7 +173,7 @@ def swapped(word: str) -> Iterator[str]:
             yield word[:place] + word[place + 1] + word[place] + word[place + 2 :]
 
 
-@pytest.mark.parametrize("path", [path for path in ENGINE.specs if path.count(" ") == 1])
+@each_row("path", [path for path in ENGINE.specs if path.count(" ") == 1])
 def test_a_slip_is_answered_with_a_line_that_works(path: str) -> None:
     command = ENGINE.specs[path].command
     example = command.example if isinstance(command.example, str) else command.example.source

@@ -22,6 +22,7 @@ from bot.system import VirtualClock, new_key
 from commands import FEATURES
 from storage.session import Session
 from tests.engine import tea
+from tests.tables import each_row
 from tests.world import START
 
 ENGINE: Engine[Session] = Engine(Registry(FEATURES), None, VirtualClock(START), new_key)  # type: ignore[arg-type]
@@ -169,7 +170,7 @@ def test_what_fits_nowhere_is_never_saved(line: tuple[str, dict[str, str]], stra
     assert not is_done(ready) or plain(ready.given) == plain(line[1])
 
 
-@pytest.mark.parametrize(
+@each_row(
     ("typed", "path", "given"),
     [
         # A thing and what happens to it, in either order.

@@ -242,11 +242,11 @@ async def test_summer_time_means_nothing_to_a_timer(tearoom: World) -> None:
 
 
 @pytest.fixture
-async def clockwork(database_url: str) -> AsyncIterator[tuple[tea.TeaRoom, Faulty]]:
+async def clockwork(story_url: str) -> AsyncIterator[tuple[tea.TeaRoom, Faulty]]:
     """A bot that keeps its promises by itself."""
     gateway = Faulty()
-    room = tea.build(database_url, {"console": gateway}, SystemClock())
-    callers = World(database_url).stage.callers
+    room = tea.build(story_url, {"console": gateway}, SystemClock())
+    callers = World(story_url).stage.callers
     await room.engine.handle(callers.says("ana", "/tea house Ceylon", tea.channel()))
     await room.engine.handle(callers.says("ana", "/tea cup", tea.channel()))
     room.store.on_promise = room.heartbeat.nudge

@@ -16,6 +16,7 @@ from bot.boundary import Reader
 from bot.text import At, City, Code, Plural, Text, Usual, Words, catalog, listing
 from bot.text.writer import PlainMarkup, write
 from commands.locales.update import updated
+from tests.tables import each_row
 
 AT = datetime(2026, 12, 1, 14, 0, tzinfo=UTC)
 ENGLISH = Reader("en", "UTC")
@@ -126,7 +127,7 @@ def test_a_translation_with_other_placeholders_is_not_used(
     assert "wrong placeholders in fr" in caplog.text
 
 
-@pytest.mark.parametrize(
+@each_row(
     ("typed", "language"),
     [
         ("fr", "fr"), ("FR", "fr"), (" fr ", "fr"), ("fr-CA", "fr"), ("fr_CA.UTF-8", "fr"),

@@ -8,6 +8,7 @@ from hypothesis import strategies as st
 
 from bot.parse.lists import read_list
 from bot.parse.tokenizer import MOST, Unclosed, Word, join_list, quote, split_list, split_words
+from tests.tables import each_row
 
 anything = st.text(st.characters(exclude_categories=("Cc", "Cs")), max_size=60)
 """Any text without control characters: curly quotes, colons, bars, backslashes and blanks included."""
@@ -136,7 +137,7 @@ def test_lists_are_separated_by_bars_or_lines_or_commas(value: str, expected: tu
     assert split_list(value) == expected
 
 
-@pytest.mark.parametrize(
+@each_row(
     ("typed", "items"),
     [
         ("Red, Green and Blue", ["Red", "Green", "Blue"]),

@@ -27,6 +27,8 @@ from bot.moments.zones import rules_of
 from bot.text.catalog import cities_in
 from bot.text.vocabulary import read_in, reading_in
 from tests.moments import measure, rows
+from tests.strategies import CHARACTERS
+from tests.tables import each_row
 
 T = TypeVar("T")
 
@@ -296,7 +298,7 @@ SLIPS = {
 }
 
 
-@pytest.mark.parametrize(
+@each_row(
     ("text", "expected"),
     [*(FROM_NOW | NAMED_DAYS | WEEKDAYS | DATES | ENDS | HOURS | BESIDE_OTHERS | IN_WORDS).items()],
 )
@@ -307,7 +309,7 @@ def test_phrases_in_either_language(text: str, expected: str, language: str) -> 
     assert reading.zone == BERLIN
 
 
-@pytest.mark.parametrize(
+@each_row(
     ("text", "expected", "zone"),
     [
         ("2026-12-01T15:00Z", "Tue 2026-12-01 15:00", "UTC"),
@@ -514,14 +516,14 @@ CONTROLS = ["tomorrow\x00", "\x07", "friday\x1b[0m", "tomorrow\ud800", "\x00" * 
 HUGE = ["x" * 101, "9" * 99 + " h", "9" * 100_000, "in 3 days" + " " * 100_000, "é" * 100_000]
 
 
-@pytest.mark.parametrize("text", each(REFUSED) + BLANK + CONTROLS + HUGE)
+@each_row("text", each(REFUSED) + BLANK + CONTROLS + HUGE)
 def test_what_is_no_moment_is_unreadable(text: str) -> None:
     with pytest.raises(Unreadable) as refused:
         read(text)
     assert refused.value.text == (text if len(text) <= 100 else text[:99] + "…")
 
 
-@pytest.mark.parametrize(
+@each_row(
     ("text", "spellings"),
     [
         ("01/02/2027", ["2027-02-01", "2027-01-02"]),
@@ -632,7 +634,7 @@ NO_ZONES = """
 """
 
 
-@pytest.mark.parametrize(
+@each_row(
     ("name", "zone"),
     [(name, zone) for zone, names in ZONE_NAMES.items() for name in each(names)]
     + [(name, None) for name in [*each(NO_ZONES), "", "\x00", "x" * 999]],
@@ -754,7 +756,7 @@ def test_hours_elapse(wall: datetime, zone: str, count: int) -> None:
 
 @unhurried
 @given(
-    st.text(max_size=120)
+    st.text(CHARACTERS, max_size=120)
     | st.text(alphabet="0123456789:/.-+ hdapmtz'", max_size=40)
     | st.lists(st.sampled_from(VOCABULARY), max_size=7).map(" ".join),
     NEAR,
@@ -776,7 +778,7 @@ def test_whatever_is_typed_is_read_or_refused(text: str, wall: datetime, languag
 
 
 @unhurried
-@given(st.text(max_size=120))
+@given(st.text(CHARACTERS, max_size=120))
 def test_whatever_is_typed_for_a_zone_is_known_or_not(name: str) -> None:
     zone = known_zone(name)
     assert zone is None or known_zone(zone) == zone

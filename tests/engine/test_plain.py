@@ -98,9 +98,7 @@ def test_a_table_breaks_between_words_and_never_in_a_command() -> None:
     ]
 
 
-CELL = st.text(
-    st.characters(codec="utf-8", exclude_categories=["Cc", "Cf", "Zl", "Zp", "Mn", "Me"]), max_size=60
-)
+CELL = st.text(st.characters(exclude_categories=["Cs", "Cc", "Cf", "Zl", "Zp", "Mn", "Me"]), max_size=60)
 
 
 @given(st.integers(1, 5).flatmap(lambda n: st.lists(st.tuples(*[CELL] * n), min_size=1, max_size=4)))

@@ -22,6 +22,8 @@ from bot.system import SystemClock, new_key
 from bot.text.plain import plain_reply
 from storage.session import Session
 from tests.engine import tea
+from tests.strategies import CHARACTERS
+from tests.tables import each_row
 
 PARAMS = ("title", "notes", "sort", "sides", "with", "until", "spoons", "group", "milk")
 """Of `/tea brew`, which has one of each kind."""
@@ -214,7 +216,7 @@ def test_words_that_belong_nowhere_are_told_with_the_line_that_was_meant(typed: 
 
 
 @pytest.mark.parametrize("control", ["\x00", "\x07", "\x1b[31m", "\x7f", "\ud800"])
-@pytest.mark.parametrize("param", PARAMS)
+@each_row("param", PARAMS)
 def test_control_characters_are_refused_everywhere(control: str, param: str) -> None:
     said = faults(f'/tea brew strength:2 {param}:"a{control}b"')
     assert "control characters" in said[param]
@@ -294,7 +296,9 @@ def test_commands_of_the_clock_cannot_be_pressed() -> None:
 
 paths = st.sampled_from(sorted(ENGINE.specs))
 names = st.sampled_from([*PARAMS, "strength", "xyz"])
-text = st.text(max_size=30) | st.text(st.sampled_from('"“”«»„:|,\\ \n\x00\x1f0123456789aé=@#/-'), max_size=30)
+text = st.text(CHARACTERS, max_size=30) | st.text(
+    st.sampled_from('"“”«»„:|,\\ \n\x00\x1f0123456789aé=@#/-'), max_size=30
+)
 parts = text | st.builds(lambda name, text: f"{name}:{text}", names, text) | text.map(quote)
 
 
@@ -305,7 +309,7 @@ def test_reading_never_raises_anything_but_a_refusal(path: str, said: list[str])
     check_words(read(request(f"/{path} {' '.join(said)}")))
 
 
-@given(st.text(max_size=60))
+@given(st.text(CHARACTERS, max_size=60))
 def test_no_line_at_all_raises_anything_but_a_refusal(line: str) -> None:
     check_words(read(request(line)))
 

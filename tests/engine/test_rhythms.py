@@ -18,6 +18,7 @@ from bot.refusals import Misread
 from bot.text import Words
 from bot.text.catalog import languages
 from bot.text.writer import PlainMarkup, write
+from tests.tables import each_row
 
 BERLIN, NEW_YORK = "Europe/Berlin", "America/New_York"
 ZONES = (
@@ -112,14 +113,12 @@ UNDERSTOOD = {
 }  # fmt: skip
 
 
-@pytest.mark.parametrize(
-    ("rule", "typed"), [(rule, typed) for rule, texts in UNDERSTOOD.items() for typed in each(texts)]
-)
+@each_row(("rule", "typed"), [(rule, typed) for rule, texts in UNDERSTOOD.items() for typed in each(texts)])
 def test_what_people_type(rule: str, typed: str) -> None:
     assert read_rhythm(typed).rule == rule
 
 
-@pytest.mark.parametrize("rule", UNDERSTOOD)
+@each_row("rule", UNDERSTOOD)
 def test_a_rule_is_its_own_spelling(rule: str) -> None:
     assert read_rhythm(rule).rule == rule
 
@@ -158,9 +157,7 @@ REFUSED = {
 }  # fmt: skip
 
 
-@pytest.mark.parametrize(
-    ("why", "typed"), [(why, typed) for why, texts in REFUSED.items() for typed in each(texts)]
-)
+@each_row(("why", "typed"), [(why, typed) for why, texts in REFUSED.items() for typed in each(texts)])
 def test_what_is_refused_and_why(why: str, typed: str) -> None:
     with pytest.raises(Misread) as refused:
         read_rhythm(typed)
@@ -208,12 +205,12 @@ SAID = {
 }
 
 
-@pytest.mark.parametrize("typed", SAID)
+@each_row("typed", SAID)
 def test_it_is_said_back(typed: str) -> None:
     assert said(read_rhythm(typed).words()) == SAID[typed]
 
 
-@pytest.mark.parametrize("language", languages())
+@each_row("language", languages())
 @pytest.mark.parametrize("unit", ["days", "weeks on monday", "months on the 5th"])
 def test_every_second_time_is_said_in_every_language(language: str, unit: str) -> None:
     """Chinese has one form for all numbers, which had none in it."""

@@ -9,6 +9,7 @@ from hypothesis import strategies as st
 from bot.boundary import Reader
 from bot.text import Code, Plural, Text, Words, verbatim
 from bot.text.short import in_one_line
+from tests.strategies import CHARACTERS
 
 LONG = "Shall we adopt the second draft, with the changes of yesterday, as it stands?"
 
@@ -39,6 +40,6 @@ def test_what_is_cut(words: Words, line: str) -> None:
     assert in_one_line(words, Reader("en"), 50).startswith(line)
 
 
-@given(text=st.text(max_size=200), most=st.integers(1, 120))
+@given(text=st.text(CHARACTERS, max_size=200), most=st.integers(1, 120))
 def test_it_always_fits(text: str, most: int) -> None:
     assert len(in_one_line(title(text), Reader("fr"), most)) <= most

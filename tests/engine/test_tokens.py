@@ -11,10 +11,11 @@ from hypothesis import strategies as st
 from bot.addresses import AccountRef, ChannelRef, MessageRef
 from bot.parse.token import MOST, TokenTooLong, pack, unpack
 from bot.system import new_key
+from tests.strategies import CHARACTERS
 
 path = st.lists(st.from_regex(r"[a-z]{1,8}", fullmatch=True), min_size=1, max_size=3).map(" ".join)
 name = st.from_regex(r"[a-z_]{1,10}", fullmatch=True)
-text = st.text("~=%. @aé1", max_size=10) | st.text(st.characters(exclude_categories=["Cs"]), max_size=4)
+text = st.text("~=%. @aé1", max_size=10) | st.text(CHARACTERS, max_size=4)
 
 
 @given(path, st.dictionaries(name, text, max_size=4))
@@ -40,7 +41,7 @@ def test_a_vote_fits() -> None:
     assert len(token) <= MOST
 
 
-@given(st.text(max_size=120))
+@given(st.text(CHARACTERS, max_size=120))
 def test_garbage_raises_value_error_and_nothing_else(token: str) -> None:
     with contextlib.suppress(ValueError):
         unpack(token)
@@ -76,7 +77,7 @@ def test_what_we_did_not_write_is_not_a_token(token: str) -> None:
 # Addresses
 
 platform = st.from_regex(r"[a-z]{1,10}", fullmatch=True)
-part = st.text("/#%:@~ aé", max_size=6) | st.text(st.characters(exclude_categories=["Cs"]), max_size=20)
+part = st.text("/#%:@~ aé", max_size=6) | st.text(CHARACTERS, max_size=20)
 channels = st.builds(ChannelRef, platform, part, part, part)
 
 
@@ -100,7 +101,7 @@ def test_no_two_channels_share_a_string(one: ChannelRef, other: ChannelRef) -> N
     assert (str(one) == str(other)) == (one == other)
 
 
-@given(st.text(max_size=40))
+@given(st.text(CHARACTERS, max_size=40))
 def test_what_is_no_address_raises_value_error_and_nothing_else(text: str) -> None:
     for kind in (AccountRef, ChannelRef, MessageRef):
         with contextlib.suppress(ValueError):

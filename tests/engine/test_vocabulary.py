@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 
 import pytest
-from babel import Locale, localedata
+from babel import Locale, localedata, parse_locale
 from babel.messages.pofile import read_po
 
 from bot.moments.chosen_zones import chosen_zone
@@ -57,7 +57,9 @@ def test_weekends_are_those_of_the_country() -> None:
     """Babel knows them. Where only Sunday is free, offices are closed on Saturday, too."""
     names = Locale("en").territories
     found = set()
-    for where in map(Locale.parse, localedata.locale_identifiers()):
+    # All languages of a country have the same weekend. English is the quickest to load.
+    english_last = sorted(localedata.locale_identifiers(), key=lambda name: (name.startswith("en_"), name))
+    for where in map(Locale.parse, {parse_locale(name)[1]: name for name in english_last}.values()):
         free = {*range(where.weekend_start, where.weekend_end + 1)}
         if where.territory and 4 in free:
             zone = chosen_zone(names[where.territory]) or ""

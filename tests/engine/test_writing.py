@@ -31,6 +31,7 @@ from bot.text import (
     verbatim,
 )
 from bot.text.writer import PlainMarkup, away, write
+from tests.strategies import CHARACTERS
 
 AT = datetime(2026, 12, 1, 14, 0, tzinfo=UTC)
 ENGLISH = Reader("en", "UTC")
@@ -229,7 +230,7 @@ def test_what_was_typed_comes_out_exactly(typed: str) -> None:
     assert said(Text("“{typed}” by {who}", typed=typed, who="Ana")) == f"“{typed}” by Ana"
 
 
-@given(st.text())
+@given(st.text(CHARACTERS))
 def test_whatever_is_typed_it_disturbs_nothing(typed: str) -> None:
     written = said(Text("<{typed}>", typed=typed))
     assert written.startswith("<")
@@ -247,7 +248,7 @@ def test_whatever_is_typed_it_disturbs_nothing(typed: str) -> None:
     written.encode()
 
 
-@given(st.text(st.characters(codec="utf-8", exclude_categories=["Cc", "Cf", "Zl", "Zp"])))
+@given(st.text(st.characters(exclude_categories=["Cs", "Cc", "Cf", "Zl", "Zp"])))
 def test_letters_are_never_lost(typed: str) -> None:
     assert said(verbatim(typed)).replace("\u2068", "").replace("\u2069", "") == typed
 

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
 from fractions import Fraction
+from functools import partial
+from itertools import permutations, product
 from typing import Any
 
 from hypothesis import strategies as st
@@ -86,34 +88,36 @@ def rankings(whole: Election) -> Mapping[Ranked, int]:
 # ---------------------------------------------------------------- strategies
 
 
-@st.composite
-def tiers_of(draw: st.DrawFn, options: int, *, equal: bool = True) -> Tiers:
-    """Some of the options, ranked."""
-    chosen = draw(st.permutations(range(options)))[: draw(st.integers(0, options))]
-    if not equal:
-        return tuple((option,) for option in chosen)
+def _tiers(order: Sequence[int], length: int, joins: Sequence[bool]) -> Tiers:
+    """The first options of an order. Each one that `joins` is equal to the one before it."""
     tiers: list[list[int]] = []
-    for option, joins in zip(chosen, draw(st.lists(st.booleans(), min_size=8, max_size=8)), strict=False):
-        if tiers and joins:
+    for option, is_equal in zip(order[:length], (False, *joins), strict=False):
+        if is_equal:
             tiers[-1].append(option)
         else:
             tiers.append([option])
     return tuple(tuple(sorted(tier)) for tier in tiers)
 
 
-@st.composite
-def elections(
-    draw: st.DrawFn, most: int = 5, seats: int = 1, ballots: int = 8, *, equal: bool = True
-) -> Election:
-    """Elections in which at least one ballot ranks something."""
-    options = draw(st.integers(seats + 1, max(most, seats + 1)))
-    rows = draw(
-        st.lists(st.tuples(st.integers(1, 9), tiers_of(options, equal=equal)), min_size=1, max_size=ballots)
-    )
-    held: dict[Ballot, int] = {Ranked(((0,),)): draw(st.integers(1, 3))}
+def _election(options: int, seats: int, first: int, rows: Iterable[tuple[int, Tiers]]) -> Election:
+    held: dict[Ballot, int] = {Ranked(((0,),)): first}
     for weight, tiers in rows:
         held[Ranked(tiers)] = held.get(Ranked(tiers), 0) + weight
     return Election(tuple("ABCDEFGH"[:options]), held, seats)
+
+
+def elections(most: int = 5, seats: int = 1, *, equal: bool = True) -> st.SearchStrategy[Election]:
+    """Elections in which at least one ballot ranks something. Drawing costs more than counting, so a ballot takes only
+    four draws, and no strategy is built for a single example."""
+
+    def of(options: int) -> st.SearchStrategy[Election]:
+        orders = st.sampled_from(list(permutations(range(options))))
+        joins = st.sampled_from(list(product((False, True) if equal else (False,), repeat=options - 1)))
+        rows = st.tuples(st.integers(1, 9), st.builds(_tiers, orders, st.integers(0, options), joins))
+        ballots = st.lists(rows, min_size=1, max_size=8)
+        return st.builds(partial(_election, options, seats), st.integers(1, 3), ballots)
+
+    return st.one_of([of(options) for options in range(seats + 1, most + 1)])
 
 
 # ---------------------------------------------------------------- references that count single ballots

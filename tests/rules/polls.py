@@ -7,6 +7,7 @@ import json
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from fractions import Fraction
+from functools import cache
 from pathlib import Path
 from typing import Any
 
@@ -68,56 +69,53 @@ def tables(sizes: Sequence[int], kinds: int) -> Iterator[tuple[tuple[int, ...], 
 names = ("government", "private", "civil", "technical")
 
 
-@st.composite
-def fractions(draw: st.DrawFn, below: int = 12) -> Fraction:
-    denominator = draw(st.integers(1, below))
-    return Fraction(draw(st.integers(0, denominator)), denominator)
+# Drawing costs more than counting. So small things are picked from a list, and each strategy is built once.
+_FRACTIONS = [Fraction(above, below) for below in range(1, 13) for above in range(below + 1)]
 
 
-@st.composite
-def thresholds(draw: st.DrawFn) -> Threshold:
-    fraction, strict = draw(fractions()), draw(st.booleans())
-    strict = {0: True, 1: False}.get(fraction, strict)  # type: ignore[call-overload]
-    return Threshold(fraction, strict, draw(st.sampled_from(Base)))
+@cache
+def thresholds() -> st.SearchStrategy[Threshold]:
+    ways = itertools.product(_FRACTIONS, (False, True), Base)
+    return st.sampled_from(
+        [Threshold(share, share == 0 or (strict and share != 1), base) for share, strict, base in ways]
+    )
 
 
-@st.composite
-def rules_of(draw: st.DrawFn, *methods: Method) -> Rules:
+def rules_of(*methods: Method) -> st.SearchStrategy[Rules]:
     maybe = st.none() | thresholds()
-    shares = st.just(Fraction(0)) | fractions()
-    return Rules(
-        draw(st.sampled_from(methods or FIRST)),
-        threshold=draw(maybe),
-        quorum=draw(shares),
-        group_threshold=draw(maybe),
-        group_quorum=draw(shares),
-        groups=draw(st.just(0) | st.integers(0, 4)),
+    shares = st.just(Fraction(0)) | st.sampled_from(_FRACTIONS)
+    return st.builds(
+        Rules,
+        st.sampled_from(methods or FIRST),
+        threshold=maybe,
+        quorum=shares,
+        group_threshold=maybe,
+        group_quorum=shares,
+        groups=st.just(0) | st.integers(0, 4),
     )
 
 
-@st.composite
-def rolls(draw: st.DrawFn, groups: int = 3, seats: int = 6) -> tuple[RollSize, ...]:
-    sizes = draw(st.lists(st.integers(0, seats), min_size=1, max_size=groups))
-    return tuple(
-        RollSize(name, size, draw(st.integers(0, size))) for name, size in zip(names, sizes, strict=False)
+def rolls() -> st.SearchStrategy[tuple[RollSize, ...]]:
+    """Up to three stakeholder groups of up to six seats."""
+    size = st.one_of([st.tuples(st.just(seats), st.integers(0, seats)) for seats in range(7)])
+    return st.lists(size, min_size=1, max_size=3).map(
+        lambda sizes: tuple(RollSize(name, *size) for name, size in zip(names, sizes, strict=False))
     )
 
 
-def choices_of(method: Method) -> st.SearchStrategy[str]:
-    """Any ballot that can stand in a poll with `OPTIONS`."""
-    if method in SIDES:
-        return st.sampled_from(SIDES[method])
-    numbered = st.sampled_from(["#1", "#2", "#3"])
-    single = numbered | st.just(ABSTAIN)
-    several = st.sets(numbered, min_size=1).map(lambda held: "|".join(sorted(held)))
-    return single | several if method is Method.APPROVAL else single
+@cache
+def _choice_or_none(method: Method) -> st.SearchStrategy[str | None]:
+    """Any ballot that can stand in a poll with `OPTIONS`. Half of the people do not vote."""
+    several = ("#1", "#2", "#3", "#1|#2", "#1|#3", "#2|#3", "#1|#2|#3")
+    choices = SIDES.get(method) or (*(several if method is Method.APPROVAL else several[:3]), ABSTAIN)
+    return st.sampled_from([*[None] * len(choices), *choices])
 
 
 @st.composite
 def ballots_on(draw: st.DrawFn, method: Method, on: Sequence[RollSize]) -> dict[tuple[str, int], str]:
     """A choice for some of the seats: `{("civil", 2): "yes"}`."""
     seats = [(size.stakeholder, seat) for size in on for seat in range(size.seats)]
-    return {seat: draw(choices_of(method)) for seat in seats if draw(st.booleans())}
+    return {seat: choice for seat in seats if (choice := draw(_choice_or_none(method)))}
 
 
 def rows(ballots: Mapping[tuple[str, int], str]) -> list[Count]:

@@ -4,15 +4,14 @@ from __future__ import annotations
 
 import re
 
-import pytest
-
 from commands.charter.library import presets
 from docs.charters import make
+from tests.tables import each_row
 
 GUIDE = make.FOLDER.parent / "guides" / "charters.md"
 
 
-@pytest.mark.parametrize("name", presets())
+@each_row("name", presets())
 def test_a_page_says_what_the_charter_says(name: str) -> None:
     kept = (make.FOLDER / f"{name}.md").read_text(encoding="utf-8")
     assert kept == make.page(presets()[name]), "to write the pages: .venv/bin/python -m docs.charters.make"

@@ -26,6 +26,8 @@ from commands.poll.rules.terms import Counting, Rules
 from commands.poll.rules.vote_files import vote_file
 from tests.rules.countings import blt, election, elections, rankings, said
 from tests.rules.polls import roll
+from tests.strategies import CHARACTERS
+from tests.tables import each_row
 
 GARDEN = """4 2          # four candidates, two seats
 -2 -3
@@ -90,7 +92,7 @@ def test_a_blt_file_reads_as_it_was_written(whole: Election) -> None:
     assert (again.options, again.ballots, again.seats) == (whole.options, whole.ballots, 2)
 
 
-@pytest.mark.parametrize(
+@each_row(
     ("line", "broken", "why"),
     [
         (1, "3\n0\n", "begins with the number of options"),
@@ -219,7 +221,7 @@ def test_a_single_text_needs_no_options() -> None:
     assert whole.terms.houses == {"A": 2}
 
 
-@pytest.mark.parametrize(
+@each_row(
     ("place", "broken", "why"),
     [
         ("line 1", "{", "no valid JSON"),
@@ -320,7 +322,7 @@ _PIECES = st.sampled_from(
 )
 
 
-@given(st.lists(_PIECES, max_size=30).map("".join) | st.text(max_size=40))
+@given(st.lists(_PIECES, max_size=30).map("".join) | st.text(CHARACTERS, max_size=40))
 def test_anything_is_read_or_refused(text: str) -> None:
     try:
         whole = read(text)

@@ -67,15 +67,8 @@ def test_nor_with_several_seats(whole: Election, rule: str, data: st.DataObject)
 def test_who_beats_everybody_wins(whole: Election) -> None:
     winner = condorcet_winner(whole)
     assume(winner is not None)
-    for rule in ("schulze", "ranked-pairs"):
-        assert count(whole, rule).winners == (winner,)
-
-
-@given(elections())
-def test_who_beats_everybody_wins_by_debian_too(whole: Election) -> None:
-    winner = condorcet_winner(whole)
-    assume(winner is not None)
-    assert count(whole, "debian").winners == (winner,)
+    for rule in ("schulze", "ranked-pairs", "debian"):
+        assert count(whole, rule).winners == (winner,), rule
 
 
 def raised(whole: Election, option: int, at: int) -> Election:

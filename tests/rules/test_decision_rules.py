@@ -19,6 +19,7 @@ from commands.decision.rules import (
     why_excluded,
 )
 from commands.poll.api.results import declaring
+from tests.tables import each_row
 
 GNSO = (
     "full consensus", "consensus", "strong support but significant opposition", "divergence", "minority view",
@@ -57,7 +58,7 @@ def carried(among: tuple[str, ...], held: declaring.Evidence) -> list[str]:
     return [each for each in among if why_excluded(each, among, held) is None]
 
 
-@pytest.mark.parametrize(
+@each_row(
     ("among", "held", "wanted"),
     [
         (GNSO, weighed(8, 0), ["full consensus", "consensus"]),

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import hashlib
 from collections.abc import Mapping, Sequence
+from functools import cache
 
 import pytest
 from hypothesis import given, settings
@@ -23,6 +24,7 @@ from commands.poll.rules.thresholds import Threshold
 from commands.poll.rules.verdict import Case
 from storage.polls.polls import to_everybody
 from tests.rules.polls import FIRST, examples, roll
+from tests.tables import each_row
 
 CITIES = ("Geneva", "Nairobi", "Montevideo")
 NEW = tuple(method for method in Method if method not in FIRST and not to_everybody(method))
@@ -46,7 +48,7 @@ def of(held: Mapping[str, int], method: Method, **rules: object) -> Result:
 # ---------------------------------------------------------------- ballots
 
 
-@pytest.mark.parametrize(
+@each_row(
     ("method", "typed", "stored"),
     [
         (Method.GRADIENTS, "3", "step-3"),
@@ -122,6 +124,7 @@ def test_labels_hold_no_signs_that_ballots_are_made_of() -> None:
     check_options(("A > B", "x=1"), Form.OPTION)
 
 
+@cache
 def ballots_of(method: Method) -> st.SearchStrategy[str]:
     """Any stored ballot of a poll with `CITIES`."""
     numbers = ("#1", "#2", "#3")
@@ -158,7 +161,8 @@ def test_reading_what_is_stored_gives_the_same(data: st.DataObject, method: Meth
 
 def drawn_ballots(data: st.DataObject, method: Method) -> list[tuple[str, str]]:
     seats = [size.stakeholder for size in GROUPS for _ in range(size.seats)]
-    found = [(group, data.draw(st.none() | ballots_of(method))) for group in seats]
+    maybe = st.none() | ballots_of(method)
+    found = [(group, data.draw(maybe)) for group in seats]
     return [(group, choice) for group, choice in found if choice is not None]
 
 

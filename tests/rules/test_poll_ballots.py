@@ -15,11 +15,13 @@ from commands.poll.rules.options import BadChoice, BadOptions, ChoiceFault, Opti
 from commands.poll.rules.terms import Rules
 from commands.poll.views.words import answers
 from tests.rules.polls import FIRST
+from tests.strategies import CHARACTERS
+from tests.tables import each_row
 
 CITIES = ("Geneva, Switzerland", "Nairobi", "Montevidéo", "Northern route", "2 weeks", "20 days")
 
 
-@pytest.mark.parametrize(
+@each_row(
     ("method", "typed", "choice"),
     [
         *((Method.VOTE, typed, YES) for typed in ("yes", " YES ", "y", "oui", "Oui", "+1")),
@@ -296,7 +298,7 @@ def allowed(options: list[str]) -> bool:
     return True
 
 
-@given(st.sampled_from(FIRST), labels.filter(allowed), st.text() | words)
+@given(st.sampled_from(FIRST), labels.filter(allowed), st.text(CHARACTERS) | words)
 def test_reading_what_is_stored_gives_the_same(method: Method, options: list[str], typed: str) -> None:
     known = choices(Rules(method), options)
     try:

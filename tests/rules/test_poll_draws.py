@@ -103,14 +103,16 @@ def test_ballots_that_the_rule_cannot_count_leave_it_all_to_the_draw() -> None:
     assert (done.passed, done.winners) == (True, ("#3", "#1"))
 
 
+_CHOICE = st.lists(st.sampled_from(("#1", "#2", "#3")), min_size=1, max_size=3, unique=True).map(">".join)
+_ROW = st.builds(Count, st.sampled_from(("north", "south")), _CHOICE, st.integers(1, 3))
+_ROWS = st.lists(_ROW, min_size=1, max_size=6)
+
+
 @st.composite
 def ranked(draw: st.DrawFn) -> tuple[Rules, tuple[RollSize, ...], list[Count]]:
     counting = draw(st.sampled_from(BY_DRAW))
     places = draw(st.integers(1, 2)) if counting is Counting.SCOTTISH_STV else 1
-    choice = st.lists(st.sampled_from(("#1", "#2", "#3")), min_size=1, max_size=3, unique=True).map(">".join)
-    row = st.builds(Count, st.sampled_from(("north", "south")), choice, st.integers(1, 3))
-    rows = draw(st.lists(row, min_size=1, max_size=6))
-    return Rules(Method.RANKED, counting=counting, places=places), roll(north=30, south=30), rows
+    return Rules(Method.RANKED, counting=counting, places=places), roll(north=30, south=30), draw(_ROWS)
 
 
 def outside(rules: Rules, kept: Sequence[tuple[str, int]], sources: Sequence[str]) -> tuple[str, ...]:

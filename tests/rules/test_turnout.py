@@ -20,6 +20,7 @@ from commands.poll.rules.thresholds import MAJORITY, Threshold
 from commands.poll.rules.turnout import NONE_APART, Apart, after_workdays, needed, votes_that_decide
 from commands.poll.rules.verdict import Case
 from tests.rules.polls import counts, roll
+from tests.tables import each_row
 
 OURS = read_turnout("1/2, or the usual number after 3 days")
 THREE_DAYS = timedelta(days=3)
@@ -128,7 +129,7 @@ def test_silence_decides_nothing_where_votes_are_needed() -> None:
     assert tally(Rules(Method.CALL, turnout=1), (), roll(all=5), []).verdict.case is Case.NOBODY_VOTED
 
 
-@pytest.mark.parametrize("preset", presets())
+@each_row("preset", presets())
 def test_no_rules_let_one_person_decide_at_once(preset: str) -> None:
     """Each set that binds asks for votes or for time, or leaves the outcome to a person."""
     terms = presets()[preset].terms

@@ -11,6 +11,7 @@ from commands.poll.rules.methods import AGREE, ASIDE, NO, YES, Method
 from commands.poll.rules.terms import Rules
 from commands.poll.rules.written_answers import read_written, written_choices
 from commands.poll.views import words
+from tests.tables import each_row
 
 SIGNED = "Kind regards\nKaja Petersen\nProgramme Officer, Pano Institute for Internet Governance, Oslo\n+47 22 33 44"
 
@@ -31,7 +32,7 @@ def test_what_is_certain_is_a_vote(text: str, choice: str, reason: str) -> None:
         assert read_written(Rules(Method.VOTE), (), text) == (choice, reason)
 
 
-@pytest.mark.parametrize(
+@each_row(
     "text",
     [
         "Yes, I will look at it", "yes because it is short, but only if the islands are named", "ok", "yes and no", "",

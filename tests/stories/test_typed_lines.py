@@ -21,6 +21,20 @@ async def three(world: World) -> list[Actor]:
     return await seated(world, ana=GOVERNMENT, ben=PRIVATE, chloe=CIVIL)
 
 
+@played_once
+async def with_poll(world: World) -> Actor:
+    ana, *_ = await three(world)
+    await ana.says('/poll "Shall we meet?" friday')
+    return ana
+
+
+@played_once
+async def with_poll_and_action(world: World) -> Actor:
+    ana = await with_poll(world)
+    await ana.says('/action "call the printer"')
+    return ana
+
+
 ANA, BEN, CHLOE = 1, 2, 3
 """Their numbers on the record."""
 
@@ -249,15 +263,13 @@ async def test_what_means_two_things_is_asked_about_with_buttons(
     ],
 )  # fmt: skip
 async def test_what_people_type_about_the_only_poll(world: World, line: str) -> None:
-    ana, *_ = await three(world)
-    await ana.says('/poll "Shall we meet?" friday')
+    ana = await with_poll(world)
     heard = await ana.says(line)
     assert heard.ok, heard.text
 
 
 async def test_what_cannot_be_undone_is_asked_about_where_nobody_named_the_thing(world: World) -> None:
-    ana, *_ = await three(world)
-    await ana.says('/poll "Shall we meet?" friday')
+    ana = await with_poll(world)
     assert "Cancel this poll?" in (await ana.says("/poll cancel")).text
     assert (await ana.presses("Cancel poll")).ok
     assert await facts(world, "poll.withdrawn")
@@ -286,9 +298,7 @@ async def test_where_nothing_needs_it_no_window_opens(world: World, line: str) -
     ],
 )
 async def test_a_thing_may_be_called_by_its_name(world: World, line: str, said: str) -> None:
-    ana, *_ = await three(world)
-    await ana.says('/poll "Shall we meet?" friday')
-    await ana.says('/action "call the printer"')
+    ana = await with_poll_and_action(world)
     assert said in (await ana.says(line)).text
 
 
@@ -320,17 +330,14 @@ async def test_a_thing_may_be_called_by_its_name(world: World, line: str, said: 
 async def test_a_text_that_begins_with_a_verb_changes_nothing_unseen(
     world: World, line: str, title: str, filled: dict[str, str]
 ) -> None:
-    ana, *_ = await three(world)
-    await ana.says('/poll "Shall we meet?" friday')
-    await ana.says('/action "call the printer"')
+    ana = await with_poll_and_action(world)
     form = await ana.opens(line)
     fields = {field.name: field.value for field in form.fields}
     assert (source_of(form.title), filled.items() <= fields.items()) == (title, True)
 
 
 async def test_the_window_of_a_vote_holds_what_was_typed_now(world: World) -> None:
-    ana, *_ = await three(world)
-    await ana.says('/poll "Shall we meet?" friday')
+    ana = await with_poll(world)
     assert (await ana.says("/vote P-1 no")).ok
     form = await ana.opens('/vote P-1 yes reason:late "maybe"')
     assert [field.value for field in form.fields] == ["yes", "late"]
@@ -357,8 +364,7 @@ async def test_the_line_to_type_holds_what_has_no_field(world: World) -> None:
 
 
 async def test_the_line_for_a_reason_holds_the_vote(world: World) -> None:
-    ana, *_ = await three(world)
-    await ana.says('/poll "Shall we meet?" friday')
+    ana = await with_poll(world)
     await ana.says("/vote P-1 no")
     assert "/poll vote poll:P-1 choice:no reason:…" in (await ana.presses("Add reason")).text
 
@@ -385,8 +391,7 @@ async def test_who_cannot_vote_is_told_why(world: World) -> None:
 
 
 async def test_of_several_things_one_is_chosen(world: World) -> None:
-    ana, *_ = await three(world)
-    await ana.says('/poll "Shall we meet?" friday')
+    ana = await with_poll(world)
     await ana.says('/poll "Shall we eat?" friday')
     assert "Which poll do you mean?" in (await ana.says("/vote yes")).text
     assert "You voted yes" in (await ana.presses("P-1 Shall we meet? (open, you have not voted)")).text

@@ -185,8 +185,9 @@ def _exact(text: str) -> str:
 def fold(text: str) -> str:
     """Without case, accents, marks that nobody sees, and the many shapes of apostrophes and minus signs; one
     blank at a time."""
-    whole = unicodedata.normalize("NFKD", text.casefold())
-    bare = "".join(c for c in whole if not unicodedata.combining(c) and unicodedata.category(c) != "Cf")
+    bare = unicodedata.normalize("NFKD", text.casefold())
+    if not bare.isascii():
+        bare = "".join(c for c in bare if not unicodedata.combining(c) and unicodedata.category(c) != "Cf")
     return " ".join(bare.translate(_SHAPES).split())
 
 

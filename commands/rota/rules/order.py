@@ -10,13 +10,14 @@ at that time serve only if nobody else can."""
 
 from __future__ import annotations
 
-from collections import Counter, defaultdict
+from collections import defaultdict
 from collections.abc import Callable, Collection, Hashable, Iterable, Mapping, Sequence
 from datetime import UTC, datetime
 from enum import StrEnum
 from fractions import Fraction
 from hashlib import sha256
 from itertools import chain
+from operator import itemgetter
 from typing import Any, NamedTuple, TypeVar
 
 from bot.frozen import frozen
@@ -206,9 +207,11 @@ class _Order:
     def _region(self, group: int, able: frozenset[int], served: list[Served]) -> str:
         """The region whose turn it is in a stakeholder group."""
         pools = self._regions[group]
+        free = [region for region, pool in pools.items() if not able.isdisjoint(pool.numbers)]
+        if len(free) == 1:
+            return free[0]
         since = {region: pool.since for region, pool in pools.items()}
         level = levels(since, [(at, holder.region) for at, holder in served])
-        free = [region for region, pool in pools.items() if not able.isdisjoint(pool.numbers)]
         return _first(
             free, level.__getitem__, lambda region: self._lot(f"region {region}", pools[region].numbers)
         )
@@ -254,19 +257,17 @@ def levels(
     who served them."""
     last: dict[Key, datetime] = {}
     load: dict[Key, Fraction | int] = {}
-    loads: Counter[Fraction | int] = Counter()  # There may be thousands of members, and few different loads.
+    least: Fraction | int | None = 0  # None: it may have changed. There may be thousands of members.
     steps = [(at, False, key) for key, at in since.items()]
     steps += [(at, True, key) for at, key in served if key in since]
-    for at, serves, key in sorted(steps, key=lambda step: step[:2]):
+    for at, serves, key in sorted(steps, key=itemgetter(0, 1)):
         if not serves:
-            load[key] = min((each for each, n in loads.items() if n), default=0)
-        else:
-            last[key] = at
-            if key not in load:
-                continue  # They left, and came back later.
-            loads[load[key]] -= 1
+            load[key] = least = min(load.values()) if least is None else least
+            continue
+        last[key] = at
+        if key in load:  # Else they left, and came back later.
             load[key] += Fraction(1, weights[key]) if weights else 1  # Fractions are slow.
-        loads[load[key]] += 1
+            least = None
     return {key: (load[key], last.get(key, _NEVER)) for key in since}
 
 

@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-import shutil
 from collections.abc import AsyncIterator
-from pathlib import Path
 
 import pytest
 
@@ -14,11 +12,10 @@ from tests.adapters.discord.town import Kept, Town, TownClock
 
 
 @pytest.fixture
-async def town(tmp_path: Path, sqlite_template: Path) -> AsyncIterator[Town]:
-    shutil.copyfile(sqlite_template, tmp_path / "town.db")
+async def town(story_url: str) -> AsyncIterator[Town]:
     discord = Discord()
     await discord.start()
-    town = Town(discord, tmp_path, Kept(), TownClock())
+    town = Town(discord, story_url, Kept(), TownClock())
     await town.starts()
     yield town
     await town.stops()

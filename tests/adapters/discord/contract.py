@@ -47,7 +47,18 @@ def _validator(method: str, path: str) -> Draft202012Validator | None:
         raise AssertionError(f"Discord has no {method} {path}")
     content = operation.get("requestBody", {}).get("content", {})
     schema = content.get("application/json", {}).get("schema")
-    return Draft202012Validator({"components": _spec()["components"], **schema}) if schema else None
+    return Draft202012Validator({"components": {"schemas": _used_by(schema)}, **schema}) if schema else None
+
+
+def _used_by(schema: Any) -> dict[str, Any]:
+    """The named schemas to which it refers. A validator would read all others, too."""
+    used: dict[str, Any] = {}
+    left = [schema]
+    while left:
+        for name in {*re.findall(r'"#/components/schemas/(\w+)"', json.dumps(left.pop()))} - {*used}:
+            used[name] = _spec()["components"]["schemas"][name]
+            left.append(used[name])
+    return used
 
 
 def faults(method: str, path: str, body: Any) -> list[str]:

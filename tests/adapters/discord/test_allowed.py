@@ -5,11 +5,10 @@ from __future__ import annotations
 import json
 from typing import Any
 
-import pytest
-
 from tests.adapters.discord import allowed
 from tests.adapters.discord.contract import FOLDER, needs_contract
 from tests.adapters.discord.test_payload import DECLARED
+from tests.tables import each_row
 
 _FILE = FOLDER / "recorded" / "limit-cases.json"
 _CASES = json.loads(_FILE.read_text(encoding="utf-8")) if _FILE.exists() else []
@@ -18,7 +17,7 @@ _OURS = ("good cmd", "good modal")
 
 
 @needs_contract
-@pytest.mark.parametrize("case", _CASES, ids=lambda case: str(case["name"]))
+@each_row("case", _CASES)
 def test_a_documented_limit_is_kept(case: dict[str, Any]) -> None:
     faults = allowed.request(case["method"], case["path"], case["body"])
     if not case["valid"]:

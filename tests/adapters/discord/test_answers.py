@@ -6,10 +6,15 @@ import asyncio
 import sqlite3
 from typing import Any
 
+import pytest
+
 from tests.adapters.discord import payloads
 from tests.adapters.discord.double import Fault
 from tests.adapters.discord.people import Heard, Somebody, buttons, text_of
 from tests.adapters.discord.town import Town
+
+with_threads = pytest.mark.usefixtures("tmp_path")
+"""The story has a file of its own, and Discord is answered while the database works (tests/conftest.py)."""
 
 
 async def test_somebody_without_a_seat_is_found_by_name(town: Town, ana: Somebody) -> None:
@@ -54,6 +59,7 @@ async def test_a_redelivered_press_is_done_once_and_answered_alike(town: Town) -
     await town.discord.until(lambda: sum(payload["id"] in each.path for each in town.discord.requests) == 2)
 
 
+@with_threads
 async def test_what_takes_long_is_deferred_and_answered_later(town: Town) -> None:
     await town.stops()
     await town.starts(patience=0)
@@ -165,10 +171,11 @@ async def test_an_answer_that_discord_refuses_is_said_otherwise(town: Town, capl
     assert f"Discord refuses an answer: Invalid Form Body, reference {heard.text[-6:]}" in caplog.text
 
 
+@with_threads
 async def test_an_answer_that_is_under_way_is_finished_when_we_stop(town: Town, ana: Somebody) -> None:
     await town.stops()
     await town.starts(patience=0)
-    other = sqlite3.connect(town.folder / "town.db", isolation_level=None)
+    other = sqlite3.connect(town.url.removeprefix("sqlite:///"), isolation_level=None)
     other.execute("BEGIN IMMEDIATE")
     asked = len(town.discord.requests)
     adding = asyncio.create_task(ana.uses("action", text="Wash the cups"))
@@ -181,6 +188,7 @@ async def test_an_answer_that_is_under_way_is_finished_when_we_stop(town: Town, 
     await stopping
 
 
+@with_threads
 async def test_an_answer_whose_line_was_cut_is_given_again(town: Town, caplog: Any) -> None:
     ana = town.person("ana", administrator=True)
     for after in (False, True):
@@ -193,13 +201,14 @@ async def test_an_answer_whose_line_was_cut_is_given_again(town: Town, caplog: A
     assert "answer lost" not in caplog.text
 
 
+@with_threads
 async def test_a_database_that_is_held_by_somebody_else_is_waited_for(town: Town) -> None:
     """Discord is told that the answer comes later. When, is tested in test_simcord.py."""
     ana = town.person("ana", administrator=True)
     await ana.uses("group create", name="Tea")
     await town.stops()
     await town.starts(patience=0.1)
-    other = sqlite3.connect(town.folder / "town.db", isolation_level=None)
+    other = sqlite3.connect(town.url.removeprefix("sqlite:///"), isolation_level=None)
     other.execute("BEGIN IMMEDIATE")
     joined = asyncio.create_task(ana.uses("join", stakeholder="government"))
     later = {"type": 5, "data": {"flags": 64}}
@@ -209,6 +218,7 @@ async def test_a_database_that_is_held_by_somebody_else_is_waited_for(town: Town
     assert "Welcome to Tea." in (await joined).text
 
 
+@with_threads
 async def test_nor_does_a_refused_late_answer_leave_somebody_waiting(town: Town) -> None:
     await town.stops()
     await town.starts(patience=0)

@@ -17,12 +17,13 @@ from bot.boundary import Reader
 from bot.text import Code, Text, verbatim
 from bot.text.writer import write
 from tests.adapters.discord.fits import check_discord, components_of
+from tests.strategies import CHARACTERS
 
 _ENGLISH = Reader("en")
 _LINK = re.compile(r"https?://[^\s<]+[^<.,:;\"'\]\s]")
 """What Discord takes for a link; within it nothing formats."""
 _TYPED = st.text(st.sampled_from(list("ab1. \n\\*_~`|>#-[]()<@!&:+/?=\"'é")), max_size=60) | st.text(
-    max_size=60
+    CHARACTERS, max_size=60
 )
 _WORDS = _TYPED.filter(lambda typed: "://" not in typed)
 _LINKED = st.lists(

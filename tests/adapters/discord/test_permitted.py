@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+from pathlib import Path
 from typing import Any
 
 import pytest
@@ -136,11 +137,10 @@ async def test_a_discord_that_does_not_tell(server: Discord, fault: Fault, said:
     assert "it knows all of ours" in told or "it does not know" in told, "the rest is told all the same"
 
 
-async def test_the_program_looks_at_the_homes_of_its_database(town: Town) -> None:
+async def test_the_program_looks_at_the_homes_of_its_database(town: Town, tmp_path: Path) -> None:
     await town.person("ana", administrator=True).uses("group create", name="Tea")
     given = {"DISCORD_TOKEN": town.discord.token, "CONVENOR_DISCORD_API_URL": town.discord.base}
-    database = f"sqlite:///{town.folder / 'town.db'}"
-    checked = await asyncio.to_thread(convenor, "check", "--database", database, folder=town.folder, **given)
+    checked = await asyncio.to_thread(convenor, "check", "--database", town.url, folder=tmp_path, **given)
     assert "a Convenor is running" in checked.stdout
     assert f"Discord's channel {payloads.HOME} in “Working groups”: it is no longer there" in checked.stdout
     assert checked.stderr == ""

@@ -150,10 +150,10 @@ async def test_convenor_check_says_it(discord: Discord, tmp_path: Path) -> None:
 # Connections
 
 
-async def lives(discord: Discord, folder: Path, connections: int, told: int = 1, **more: str) -> None:
+async def lives(discord: Discord, url: str, connections: int, told: int = 1, **more: str) -> None:
     """It connects so often, and answers; Discord is told of the commands so often."""
     wired = platform(discord, **more)
-    app = build(f"sqlite:///{folder / 'shards.db'}", {"discord": wired.gateway}, clock=AheadClock())
+    app = build(url, {"discord": wired.gateway}, clock=AheadClock())
     await app.serve()
     services = Services(engine=app.engine, vault=Kept(), clock=AheadClock(), serve=_nowhere)
     task = asyncio.create_task(wired.run(services))
@@ -193,10 +193,10 @@ def _nowhere(method: str, path: str, serve: Any) -> None:
     ],
 )
 async def test_a_connection_that_discord_ends_until_something_is_done(
-    discord: Discord, tmp_path: Path, code: int, said: str
+    discord: Discord, story_url: str, code: int, said: str
 ) -> None:
     """It says what to do, stays there, and is back by itself."""
-    app = build(f"sqlite:///{tmp_path / 'refused.db'}", {}, clock=AheadClock())
+    app = build(story_url, {}, clock=AheadClock())
     wrong: dict[str, Callable[[], Awaitable[str]]] = {}
     services = Services(
         engine=app.engine, vault=Kept(), clock=AheadClock(), serve=_nowhere, report=wrong.__setitem__
@@ -213,14 +213,14 @@ async def test_a_connection_that_discord_ends_until_something_is_done(
     await app.close()
 
 
-async def test_connections_that_are_ended_for_now(discord: Discord, tmp_path: Path) -> None:
+async def test_connections_that_are_ended_for_now(discord: Discord, story_url: str) -> None:
     """They are taken up again, or others are begun."""
     discord.hangs_up = [1000, 4000, 4007, 4009]
-    await lives(discord, tmp_path, 5)
+    await lives(discord, story_url, 5)
 
 
 async def test_commands_that_discord_takes_only_later_keep_nobody_waiting(
-    discord: Discord, tmp_path: Path
+    discord: Discord, story_url: str
 ) -> None:
     """It allows so many a day, and may be in trouble itself."""
     limited = {"message": "You are being rate limited.", "retry_after": 1.5, "global": False}
@@ -228,14 +228,14 @@ async def test_commands_that_discord_takes_only_later_keep_nobody_waiting(
         Fault("/applications", 429, headers={"Via": "1.1 google"}, body=limited, method="PUT"),
         Fault("/applications", 503, body={"message": "no", "code": 0}, method="PUT"),
     ]
-    await lives(discord, tmp_path, 1, told=3)
+    await lives(discord, story_url, 1, told=3)
     assert discord.commands
 
 
 async def test_commands_that_discord_refuses_do_not_end_it(
-    discord: Discord, tmp_path: Path, caplog: pytest.LogCaptureFixture
+    discord: Discord, story_url: str, caplog: pytest.LogCaptureFixture
 ) -> None:
     refused = {"message": "Invalid Form Body", "code": 50035}
     discord.faults.append(Fault("/applications", 400, body=refused, method="PUT"))
-    await lives(discord, tmp_path, 1)
+    await lives(discord, story_url, 1)
     assert "commands refused" in caplog.text

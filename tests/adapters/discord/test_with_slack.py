@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from pathlib import Path
-
 from adapters.slack.gateway import SlackGateway
 from adapters.slack.rate_limit import Pace
 from adapters.slack.workspaces import Workspaces
@@ -15,14 +13,14 @@ from tests.adapters.slack.people import member
 from tests.adapters.slack.rig import beside
 
 
-async def test_one_person_is_on_both(tmp_path: Path) -> None:
+async def test_one_person_is_on_both(story_url: str) -> None:
     discord, slack = Discord(), Loopback()
     await discord.start()
     await slack.start()
     workspaces = Workspaces(f"{slack.address}/api", BOT_TOKEN)
     await workspaces.open()
     gateways: dict[str, Gateway] = {"slack": SlackGateway(workspaces, Pace(0.0))}
-    town = Town(discord, tmp_path, Kept(), TownClock(), gateways)
+    town = Town(discord, story_url, Kept(), TownClock(), gateways)
     await town.starts()
     assert town.app is not None
     async with beside(slack, workspaces, town.app) as rig:

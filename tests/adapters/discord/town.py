@@ -7,7 +7,6 @@ from collections.abc import Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field
 from datetime import timedelta
-from pathlib import Path
 from typing import Any
 
 from adapters.discord.platform import DiscordPlatform
@@ -61,12 +60,12 @@ class TownClock(AheadClock):
         self._ahead = START - self.now()
 
 
-@dataclass(slots=True)
+@dataclass(slots=True, repr=False)
 class Town:
     """The bot and its Discord."""
 
     discord: Discord
-    folder: Path
+    url: str
     vault: Kept
     clock: AheadClock
     gateways: Mapping[str, Gateway] = field(default_factory=dict)
@@ -86,7 +85,7 @@ class Town:
             settings, commands(), self.clock, patience=patience, pauses=(0.05, 1.0), looks=(looks_every, 0.0)
         )
         self.app = build(
-            f"sqlite:///{self.folder / 'town.db'}",
+            self.url,
             {platform.name: platform.gateway, **self.gateways},
             clock=self.clock,
             card_rest=timedelta(0),

@@ -180,7 +180,7 @@ async def test_a_token_that_slack_refuses_does_not_end_us(
     await bot.connected()
 
 
-async def test_slack_that_is_away_at_the_start_is_waited_for(slack: Loopback, tmp_path: Path) -> None:
+async def test_slack_that_is_away_at_the_start_is_waited_for(slack: Loopback, story_url: str) -> None:
     away = (Fault(503), Fault(200, "internal_error"), Fault(429, "ratelimited"), Fault(200, "invalid_auth"))
     slack.faults["auth.test"].extend(away)
     slack.faults["apps.connections.open"].append(Fault(502))
@@ -191,7 +191,7 @@ async def test_slack_that_is_away_at_the_start_is_waited_for(slack: Loopback, tm
     }
     settings = Settings(**given)
     wired = SlackPlatform(settings, commands(), SystemClock(), pauses=(0.01, 0.02))
-    app = build(f"sqlite:///{tmp_path / 'away.db'}", {"slack": wired.gateway})
+    app = build(story_url, {"slack": wired.gateway})
     wrong: dict[str, Callable[[], Awaitable[str]]] = {}
     services = Services(
         engine=app.engine, vault=StoredVault(app.store, None), clock=SystemClock(), serve=lambda *_: None,

@@ -37,12 +37,12 @@ class Partner(Member):
 
 
 @asynccontextmanager
-async def installed_in(slack: Loopback, database_url: str, *teams: str) -> AsyncIterator[Rig]:
+async def installed_in(slack: Loopback, story_url: str, *teams: str) -> AsyncIterator[Rig]:
     async def find(team: str) -> Installed | None:
         return Installed(team, BOT_TOKEN, "U0CONVENOR", "B0CONVENOR") if team in teams else None
 
     workspaces = Workspaces(f"{slack.address}/api", None, find)
-    app = build(database_url, {"slack": SlackGateway(workspaces, Pace(0.0))})
+    app = build(story_url, {"slack": SlackGateway(workspaces, Pace(0.0))})
     async with beside(slack, workspaces, app) as rig:
         yield rig
     await app.close()
@@ -51,9 +51,9 @@ async def installed_in(slack: Loopback, database_url: str, *teams: str) -> Async
 
 @pytest.mark.parametrize("teams", [(TEAM,), (TEAM, PARTNER)])
 async def test_a_partner_joins_and_votes_once(
-    slack: Loopback, database_url: str, teams: tuple[str, ...]
+    slack: Loopback, story_url: str, teams: tuple[str, ...]
 ) -> None:
-    async with installed_in(slack, database_url, *teams) as rig:
+    async with installed_in(slack, story_url, *teams) as rig:
         ana, fay = member(slack, rig.deliver, "ana"), member(slack, rig.deliver, "fay")
         fay = Partner(slack, rig.deliver, fay.id, fay.name)
         slack.people[fay.id] |= {"team_id": PARTNER, "is_stranger": True}

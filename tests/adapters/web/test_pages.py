@@ -35,6 +35,7 @@ from storage.session import Session
 from tests.adapters.program import free_port
 from tests.adapters.web.harmattan import HOSTILE, PAGES, tell
 from tests.browser import Browser, faults, overflow
+from tests.strategies import CHARACTERS
 from tests.world import World
 
 URL = "https://forum.example.org"
@@ -309,7 +310,7 @@ async def test_any_path(pages: Pages[Session]) -> None:
     paths: list[str] = []
 
     @settings(max_examples=200, suppress_health_check=list(HealthCheck))
-    @given(st.lists(parts | st.text(max_size=12), max_size=4))
+    @given(st.lists(parts | st.text(CHARACTERS, max_size=12), max_size=4))
     def collect(found: list[str]) -> None:
         paths.append("/" + "/".join(found))
 
