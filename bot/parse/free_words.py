@@ -11,12 +11,13 @@ from collections.abc import Callable, Sequence
 from itertools import takewhile
 from typing import Final
 
-from bot.commands import Flag, Length, Lines, Many, Moment, Record
+from bot.commands import Flag, Length, Lines, Many, Record
 from bot.moments.checks import (
     BOUNDS,
     OF,
     REPEATS,
     SINCE,
+    either,
     is_date,
     is_hour,
     is_misspelt_date,
@@ -49,6 +50,7 @@ from bot.parse.word_kinds import (
     people,
     phrase_of,
     quoted_items,
+    sentence,
     takes_choice,
     takes_date,
     takes_list,
@@ -131,9 +133,19 @@ class WordPlacer:
         once, often = self._for_date(phrase.partition(" ")[0].casefold()), self.only(takes_rhythm)
         if often is not None and is_rhythm(phrase):
             return often
-        if once is None or not is_value(once, phrase):
+        if once is None or not is_value(once, phrase) or self._are_answers(phrase):
             return None
         return once if once.required or not self._for_choice(phrase) else None  # `90 minutes` is a length.
+
+    def _are_answers(self, phrase: str) -> bool:
+        """`monday or tuesday` are, where a list is free. `by monday or tuesday` is one date, which is asked about."""
+        return (
+            bool(self.free(takes_list) and either(phrase))
+            and phrase.split(maxsplit=1)[0].casefold() not in BOUNDS
+        )
+
+    def _is_one_time(self, phrase: str) -> bool:
+        return is_time(phrase) and not self._are_answers(phrase)
 
     def for_time_behind(self, phrase: str) -> Param | None:
         """The same behind other words: `Hall 2 friday` is no hour of Friday. `2 days before christmas` is one date."""
@@ -210,35 +222,6 @@ class WordPlacer:
         if takes_rhythm(param) and not takes_date(param):  # `every 2 weeks from 4 january`
             run = [*takewhile(lambda word: word.text.casefold() not in SINCE, run)]
         return next((end for end in range(len(run), 0, -1) if is_value(param, phrase_of(run[:end]))), 0)
-
-    def find(self, param: Param, words: Sequence[Word]) -> tuple[int, int] | None:
-        """The start and the end of its value, if its kind tells: first, behind a little word, or last. Only what says
-        how often is also found between others: `host every monday from 4 january`."""
-        is_often = takes_rhythm(param) and not takes_date(param)
-        quoted = (
-            place for place, word in enumerate(words) if is_often and is_text(word) and is_rhythm(word.text)
-        )
-        if (place := next(quoted, None)) is not None:
-            return place, place + 1  # `host "every 2 weeks" monday`
-        if isinstance(param.kind, Moment) and param.kind.several:  # Its title may be on both sides.
-            found = ((start, start + self.length(param, words[start:])) for start in range(len(words)))
-            start, end = max(found, key=lambda span: span[1] - span[0])
-            return (start, end) if end > start else None
-        for start in (0, 1):
-            if (start == 0 or self.is_little(words[0])) and (taken := self.length(param, words[start:])):
-                return start, start + taken
-        starts = range(max(1, len(words) - LONGEST_DATE), len(words))
-        spans = ((start, start + self.length(param, words[start:])) for start in starts)
-        return next(
-            ((start, end) for start, end in spans if end == len(words) or (is_often and end > start)), None
-        )
-
-    def without(self, words: Sequence[Word], start: int, end: int) -> Sequence[Word]:
-        """The words without those of a value and the little word before it."""
-        before = words[:start]
-        if before and self.is_little(before[-1]):
-            before = before[:-1]
-        return [*before, *words[end:]]
 
     def is_little(self, word: Word) -> bool:
         """Whether a word says nothing by itself, such as `for` before a person."""
@@ -388,7 +371,7 @@ class WordPlacer:
         run = bare(words, mentions=self.only(takes_people) is not None) if self._spec.positional else ()
         param = self.only(takes_list) if run else None
         text = joined(run)
-        if param is None or is_time(text) or self._for_setting(run[0].text):  # `Africa/Dakar`
+        if param is None or self._is_one_time(text) or self._for_setting(run[0].text):  # `Africa/Dakar`
             return 0
         choice = self._for_choice(run[0].text) if run[0].text.islower() and run[1:] else None
         if choice is not None and (run[1].text[:1].isupper() or longest_time(run[1:])):
@@ -417,7 +400,8 @@ class WordPlacer:
         # `friday Pizza, Sushi` and `Pizza, Sushi, friday`
         is_begun = self.begins_value(each[0]) and not all(map(self.begins_value, each))
         self.unsure |= is_begun or (last and not any(others))
-        self.given[param.name] = text if read.also else join_list(read.items)
+        are_days = read.items[0].isdecimal() and either(text)  # `16 or 17 January`
+        self.given[param.name] = text if read.also else join_list(are_days or read.items)
         return taken
 
     def _take_times_in_a_row(self, param: Param, run: Sequence[Word]) -> int:
@@ -441,7 +425,7 @@ class WordPlacer:
             is_list = is_list and not any(word.name or is_mention(word) for word in words)
         elif 1 < len(words) < 4:
             is_list = True
-        if not is_list or not self._spec.positional or is_time(joined(words)):
+        if not is_list or not self._spec.positional or self._is_one_time(joined(words)):
             return None
         return self.only(takes_list)
 
@@ -583,7 +567,10 @@ class WordPlacer:
         if param is None or isinstance(param.kind, Many):
             return 0
         self.unsure |= len(texts) > 1  # `poll edit P-1 Third thing?`
-        self.given[param.name] = joined(run)
+        rest = words[len(run) :]
+        if rest and is_text(rest[0]) and not (texts[1:] or self.begins_value(rest[:1])):
+            run = [*takewhile(lambda word: not word.name, words)]  # `on behalf of "Harbour Co-op"`
+        self.given[param.name] = sentence(run)
         return len(run)
 
     def _names_another(self, words: Sequence[Word]) -> bool:

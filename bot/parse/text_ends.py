@@ -18,14 +18,17 @@ from bot.parse.word_kinds import (
     LONGEST_DATE,
     MARKS,
     is_mention,
+    is_text,
     joined,
     joins_people,
     longest_time,
     meant,
     people,
     phrase_of,
+    takes_date,
     takes_list,
     takes_people,
+    takes_rhythm,
     takes_time,
 )
 from bot.text.vocabulary import one_of, pattern
@@ -39,6 +42,7 @@ _ABOUT: Final = one_of("to about that of")
 """Words between the person and the text: `remind everyone about lunch`."""
 _OF: Final = one_of("to of")
 """What joins a text to whom it is told: `remind me to call`."""
+_OR: Final = one_of("or")
 _AROUND: Final = one_of("before after")
 _ARTICLES: Final = one_of("a an the my our")
 _LONGEST_SETTING: Final = 4
@@ -79,6 +83,35 @@ def _everyone(kind: Choice, words: Sequence[Word]) -> tuple[str, int]:
 
 class TextTrimmer(WordPlacer):
     """Takes other values off the ends of a text. Where they may belong to the text after all, it is `unsure`."""
+
+    def find(self, param: Param, words: Sequence[Word]) -> tuple[int, int] | None:
+        """The start and the end of its value, if its kind tells: first, behind a little word, or last. Only what says
+        how often is also found between others: `host every monday from 4 january`."""
+        is_often = takes_rhythm(param) and not takes_date(param)
+        quoted = (
+            place for place, word in enumerate(words) if is_often and is_text(word) and is_rhythm(word.text)
+        )
+        if (place := next(quoted, None)) is not None:
+            return place, place + 1  # `host "every 2 weeks" monday`
+        if isinstance(param.kind, Moment) and param.kind.several:  # Its title may be on both sides.
+            found = ((start, start + self.length(param, words[start:])) for start in range(len(words)))
+            start, end = max(found, key=lambda span: span[1] - span[0])
+            return (start, end) if end > start else None
+        for start in (0, 1):
+            if (start == 0 or self.is_little(words[0])) and (taken := self.length(param, words[start:])):
+                return start, start + taken
+        starts = range(max(1, len(words) - LONGEST_DATE), len(words))
+        spans = ((start, start + self.length(param, words[start:])) for start in starts)
+        return next(
+            ((start, end) for start, end in spans if end == len(words) or (is_often and end > start)), None
+        )
+
+    def without(self, words: Sequence[Word], start: int, end: int) -> Sequence[Word]:
+        """The words without those of a value and the little word before it."""
+        before = words[:start]
+        if before and self.is_little(before[-1]):
+            before = before[:-1]
+        return [*before, *words[end:]]
 
     def is_no_text(self, words: Sequence[Word], text: Param) -> bool:
         """Whether all words may be other values: `action @ben friday`, `object P-1 concern`."""
@@ -209,8 +242,8 @@ class TextTrimmer(WordPlacer):
             param = self.for_time_behind(phrase)
             if param is None:
                 continue
-            if is_rhythm(phrase_of(words[start - 1 :])):
-                return 0  # Nobody does an action `every friday`.
+            if is_rhythm(phrase_of(words[start - 1 :])) or words[start - 1].text.casefold() in _OR:
+                return 0  # Nobody does an action `every friday`, and no text ends with "or".
             if OF.has_any((words[start].text.casefold(), words[start - 1].text.casefold())):
                 if is_clear(phrase):
                     return 0
