@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from string import ascii_lowercase
+
 import pytest
 from hypothesis import example, given
 from hypothesis import strategies as st
@@ -14,7 +16,7 @@ anything = st.text(st.characters(exclude_categories=("Cc", "Cs")), max_size=60)
 """Any text without control characters: curly quotes, colons, bars, backslashes and blanks included."""
 tricky = st.text(st.sampled_from("\"“”„«»'\\:|, abπ\N{NO-BREAK SPACE}\N{LINE SEPARATOR}é=/@#-"), max_size=20)
 written = anything | tricky
-name = st.from_regex(r"[a-z_]{1,12}", fullmatch=True)
+name = st.text(ascii_lowercase + "_", min_size=1, max_size=12)
 
 
 def values(line: str) -> list[str]:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+from string import ascii_lowercase
 
 import pytest
 from hypothesis import assume, example, given
@@ -13,8 +14,8 @@ from bot.parse.token import MOST, TokenTooLong, pack, unpack
 from bot.system import new_key
 from tests.strategies import CHARACTERS
 
-path = st.lists(st.from_regex(r"[a-z]{1,8}", fullmatch=True), min_size=1, max_size=3).map(" ".join)
-name = st.from_regex(r"[a-z_]{1,10}", fullmatch=True)
+path = st.lists(st.text(ascii_lowercase, min_size=1, max_size=8), min_size=1, max_size=3).map(" ".join)
+name = st.text(ascii_lowercase + "_", min_size=1, max_size=10)
 text = st.text("~=%. @aé1", max_size=10) | st.text(CHARACTERS, max_size=4)
 
 
@@ -76,7 +77,7 @@ def test_what_we_did_not_write_is_not_a_token(token: str) -> None:
 
 # Addresses
 
-platform = st.from_regex(r"[a-z]{1,10}", fullmatch=True)
+platform = st.text(ascii_lowercase, min_size=1, max_size=10)
 part = st.text("/#%:@~ aé", max_size=6) | st.text(CHARACTERS, max_size=20)
 channels = st.builds(ChannelRef, platform, part, part, part)
 
