@@ -2,20 +2,23 @@
 
 A new connection costs a new process of the server, which has to read the catalogue of our eighty
 tables and to plan each statement anew: more than most stories cost themselves. Here closing a
-connection hands it back, and the next to connect to the same database gets it, with all that a
-program sets on a connection as it was. It is the driver's own connection all the time.
+connection hands it back, and the next story gets it with its plans. It is the driver's own connection all the time.
 """
 
 from __future__ import annotations
 
 import select
-import threading
+from collections.abc import Iterator
+from contextlib import contextmanager
 from typing import Any
 
 import psycopg
+import pytest
+from psycopg.pq import TransactionStatus
 
-_MOST_STATEMENTS = 1000
-"""Kept prepared on each connection: more than we have."""
+from storage.database import Database, head_version
+
+_CONNECT, _VERSION = Database.connect, Database.version
 
 
 def cut(connection: psycopg.Connection[Any]) -> bool:
@@ -24,64 +27,79 @@ def cut(connection: psycopg.Connection[Any]) -> bool:
 
 
 class _Kept(psycopg.Connection[Any]):
-    keep: Kept | None = None
+    back: list[_Kept] | None = None
+    """Where it rests. None: it is closed like any other."""
     lent = True
 
     @property
     def closed(self) -> bool:
         return not self.lent or super().closed
 
+    def rollback(self) -> None:
+        """The driver would forget all plans, since a table might be gone now. Stories make no tables."""
+        if self.pgconn.transaction_status in (TransactionStatus.INTRANS, TransactionStatus.INERROR):
+            self.pgconn.exec_(b"ROLLBACK")
+        super().rollback()
+
     def close(self) -> None:
-        if not self.closed and (self.keep is None or not self.keep.takes_back(self)):
+        """One that broke cannot be used again, nor one that hears notifications (which alone commits by itself)."""
+        if not self.lent:
+            return
+        if self.back is None or self.autocommit or self.pgconn.transaction_status != TransactionStatus.IDLE:
             super().close()
+        else:
+            self.lent = False
+            self.back.append(self)
 
     def end(self) -> None:
-        self.lent = True
         super().close()
 
 
 class Kept:
-    """Connections to one database. `connect` is what `psycopg.connect` is."""
+    """Connections to one database."""
 
     def __init__(self) -> None:
-        self._lock = threading.Lock()
-        self._resting: list[_Kept] = []
+        self._resting: dict[bool, list[_Kept]] = {True: [], False: []}
+        """By whether they write."""
 
-    def connect(self, conninfo: str = "", **arguments: Any) -> psycopg.Connection[Any]:
-        with self._lock:
-            while self._resting:
-                known = self._resting.pop()
-                if not cut(known):
-                    known.lent = True
-                    return known
-                known.end()
-        made = _Kept.connect(conninfo, **arguments)
-        made.prepared_max = _MOST_STATEMENTS
-        made.prepare_threshold = 0
-        made.keep = self
-        return made
+    @contextmanager
+    def story(self, url: str) -> Iterator[None]:
+        """Meanwhile the connections to this database are kept. It has our tables."""
+        ours = Database(url).url
 
-    def takes_back(self, connection: _Kept) -> bool:
-        """Whether it can be used again: one that broke cannot, nor one that hears notifications (which
-        alone commits by itself)."""
-        if connection.autocommit:
-            return False
-        try:
-            connection.rollback()
-        except psycopg.Error:
-            return False
-        connection.isolation_level = connection.read_only = None
-        with self._lock:
-            connection.lent = False
-            self._resting.append(connection)
-        return True
+        def connect(database: Database, *, writes: bool) -> Any:
+            return (
+                self._connect(database, writes) if database.url == ours else _CONNECT(database, writes=writes)
+            )
+
+        def version(database: Database) -> str | None:
+            return head_version() if database.url == ours else _VERSION(database)
+
+        with pytest.MonkeyPatch.context() as patch:
+            patch.setattr(psycopg, "connect", _Kept.connect)
+            patch.setattr(Database, "connect", connect)
+            patch.setattr(Database, "version", version)
+            yield
+
+    def _connect(self, database: Database, writes: bool) -> _Kept:
+        resting = self._resting[writes]
+        while True:
+            try:
+                known = resting.pop()
+            except IndexError:  # Threads ask at once.
+                made: _Kept = _CONNECT(database, writes=writes)
+                made.prepare_threshold, made.back = 0, resting
+                return made
+            if not cut(known):
+                known.lent = True
+                return known
+            known.end()
 
     def resting(self) -> list[int]:
         """The server's processes behind the connections that nobody uses."""
-        with self._lock:
-            return [each.pgconn.backend_pid for each in self._resting]
+        return [each.pgconn.backend_pid for resting in self._resting.values() for each in resting]
 
     def end(self) -> None:
-        with self._lock:
-            while self._resting:
-                self._resting.pop().end()
+        for resting in self._resting.values():
+            while resting:
+                resting.pop().end()

@@ -5,6 +5,7 @@ from __future__ import annotations
 import sqlite3
 from contextlib import closing
 from datetime import datetime, timedelta
+from functools import cache
 from pathlib import Path
 from typing import Any, Final
 
@@ -46,15 +47,11 @@ def repeat(path: Path, before: Keys, after: Keys, weeks: int) -> None:
                 if table is HOLDER and (row["turn_id"],) not in added[TURN]:
                     continue  # Else one turn would have hundreds of people.
                 changed = _changed(table, row, added)
-                columns = [table.c[name] for name in row.keys()]  # noqa: SIM118 - a row gives its values
-                copies = (
-                    [
-                        _earlier(each, row[each.name], week) if each in changed else row[each.name]
-                        for each in columns
-                    ]
-                    for week in range(_PLAYED, _PLAYED + weeks)
-                )
-                database.executemany(insert, copies)
+                columns = [
+                    _earlier(table.c[name], value, weeks) if table.c[name] in changed else [value] * weeks
+                    for name, value in dict(row).items()
+                ]
+                database.executemany(insert, zip(*columns, strict=True))
 
 
 def _changed(table: sa.Table, row: sqlite3.Row, added: Keys) -> set[sa.Column[Any]]:
@@ -76,9 +73,17 @@ def _changed(table: sa.Table, row: sqlite3.Row, added: Keys) -> set[sa.Column[An
     return changed
 
 
-def _earlier(column: sa.Column[Any], value: Any, weeks: int) -> Any:
+def _earlier(column: sa.Column[Any], value: Any, weeks: int) -> list[Any]:
+    """The value in each of the copies."""
+    ago = range(_PLAYED, _PLAYED + weeks)
     if value is None:
-        return None
+        return [None] * weeks
     if isinstance(column.type, UtcDateTime):
-        return (datetime.fromisoformat(value) - timedelta(weeks=weeks)).isoformat(" ", "microseconds")
-    return value - weeks * _APART if isinstance(value, int) else f"{value}~{weeks}"
+        return _earlier_moments(value, ago)
+    return [value - week * _APART if isinstance(value, int) else f"{value}~{week}" for week in ago]
+
+
+@cache  # Most rows have the same few moments.
+def _earlier_moments(value: str, ago: range) -> list[str]:
+    moment = datetime.fromisoformat(value)
+    return [(moment - timedelta(weeks=week)).isoformat(" ", "microseconds") for week in ago]

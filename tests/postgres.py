@@ -168,7 +168,7 @@ class Databases:
 
     def __init__(self, folder: Path) -> None:
         """Raises NoServer."""
-        self._server = server(folder)
+        self._server, self._folder = server(folder), folder
         self.admin = _connect(self._server.url)
         self._made = 0
         self._left: list[str] = []
@@ -180,24 +180,28 @@ class Databases:
         """The stories' connections to it."""
         self._shape: list[Any] | None = None
 
-    def fresh(self, *, empty: bool = False) -> str:
-        """The URL of a new database with our tables, or without any."""
+    def fresh(self) -> str:
+        """The URL of a database with our tables, and no rows."""
         # Not dropped as soon as its test ends: the server takes a moment to see that everybody left.
         self._drop_left()
-        if not empty and self._used is not None:
-            if self._emptied(self._used):
-                return _url(self._server.url, self._used)
+        if self._used is not None and not self._emptied(self._used):
             self._give_up()
-            self._drop_left()
+        if self._used is None:
+            self._used = self._create(self._server.template)
+        for beside in self._folder.glob(f"{self._used}.db*"):
+            beside.unlink()
+        return _url(self._server.url, self._used)
+
+    def another(self, *, empty: bool = False) -> str:
+        """The URL of a new database that no later test gets: with our tables, or without any."""
+        self._left.append(self._create("template0" if empty else self._server.template))
+        return _url(self._server.url, self._left[-1])
+
+    def _create(self, template: str) -> str:
         self._made += 1
         name = f"{self._server.prefix}_{os.getpid()}_{self._made}"
-        template = "template0" if empty else self._server.template
         self.admin.execute(f'CREATE DATABASE "{name}" TEMPLATE "{template}" STRATEGY file_copy')
-        if empty:
-            self._left.append(name)
-        else:
-            self._used = name
-        return _url(self._server.url, name)
+        return name
 
     def _emptied(self, name: str) -> bool:
         """Removes all that a test left in it; False where it changed more than rows."""

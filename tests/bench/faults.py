@@ -219,7 +219,7 @@ def main(wanted: list[str]) -> int:
     try:
         try:
             needs_server = not wanted or "kills" in wanted or "commits" in wanted
-            fresh = partial(postgres.Databases(shared).fresh, empty=True) if needs_server else None
+            fresh = partial(postgres.Databases(shared).another, empty=True) if needs_server else None
         except postgres.NoServer:
             fresh = None
         with TemporaryDirectory(prefix="convenor-") as folder:

@@ -1,26 +1,24 @@
 """A bot that is killed again and again while it works, and what became of all that it accepted.
 
-    python -m tests.storage.crash URL FOLDER INSTANCES SECONDS…
+After each pause the oldest of the instances is killed, and another one starts on the same database. Each is a fork of
+this process, which has loaded all that it needs. They work as fast as they can.
 
-After each number of seconds the oldest of the instances is killed, and another one starts on the same database. They
-work as fast as they can. In `FOLDER/accepted` stands each request whose answer was given (what was asked, its
-id, the answer), in `FOLDER/posted` each message that reached the platform (its mark and its text).
+In `FOLDER/accepted` stands each request whose answer was given (what was asked, its id, the answer), in
+`FOLDER/posted` each message that reached the platform (its mark and its text).
 """
 
 from __future__ import annotations
 
 import asyncio
-import gc
 import os
 import signal
-import subprocess
-import sys
-import time
 from collections import Counter, deque
+from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 from importlib import import_module
 from itertools import count
+from multiprocessing.process import BaseProcess
 from pathlib import Path
 
 from bot.addresses import AccountRef, ChannelRef, MessageRef
@@ -29,20 +27,22 @@ from bot.record import chain
 from bot.system import SystemClock, VirtualClock
 from bot.text.plain import plain, plain_reply
 from storage import outbox, record
-from storage.database import Database
 from storage.session import Session
 from tests.bench.measure import Tally
 from tests.engine import tea
+from tests.storage.forks import forked
 
 ANA = AccountRef("console", "local", "ana")
 AT_ONCE = 24
 """Requests in flight."""
 ENOUGH = 500
 """Lines of what was accepted: that nothing is lost of a hundred proves little."""
-LONGER = (1.0, 1.5, 2.0, 3.0, 4.0, 8.0, 16.0, 32.0, 64.0)
+LONGER = (0.25, 0.5, 0.75, 1.0, 1.5, 2.0, 3.0, 4.0, 8.0, 16.0, 32.0, 64.0)
+"""Pauses that follow until it is enough. On a busy machine short lives end before they have begun."""
+GLANCE = 0.05
+"""Seconds between two looks at whether it is enough."""
 GROUP = 1
 """The only one."""
-_ROOT = Path(__file__).parent.parent.parent
 
 
 @dataclass(slots=True)
@@ -118,66 +118,56 @@ async def live(url: str, folder: Path, life: int) -> None:
     await asyncio.gather(*(works(who) for who in range(AT_ONCE)))
 
 
-def born(url: str, folder: Path, life: int) -> int:
-    """Another instance; returns its process."""
-    if child := os.fork():
-        return child
+async def kill_again_and_again(url: str, folder: Path, instances: int, pauses: Sequence[float]) -> None:
+    def is_enough() -> bool:
+        return len(lines(folder / "accepted")) > ENOUGH
+
+    lives, living = count(), deque[BaseProcess]()
     try:
-        asyncio.run(live(url, folder, life))
+        for number, seconds in enumerate((*pauses, *LONGER)):
+            if number >= len(pauses) and is_enough():
+                break
+            while len(living) < instances:
+                living.append(forked(live, url, folder, next(lives)))
+            if number < len(pauses):
+                await asyncio.sleep(seconds)
+            else:
+                for _ in range(round(seconds / GLANCE)):
+                    await asyncio.sleep(GLANCE)
+                    if is_enough():
+                        break
+            kill(living.popleft(), folder)
     finally:
-        os._exit(1)
+        for child in living:
+            kill(child, folder)
 
 
-def main(url: str, folder: Path, instances: int, pauses: list[float]) -> None:
-    """On a busy machine short lives end before they have begun: then longer ones follow."""
-    Database.folder = folder
-    for module in ("apscheduler.schedulers.asyncio", "psycopg", "sqlalchemy.dialects.postgresql"):
-        import_module(module)  # Once for all lives.
-    gc.freeze()
-    lives, living = count(), deque[int]()
-    for number, seconds in enumerate((*pauses, *LONGER)):
-        if number >= len(pauses) and len(lines(folder / "accepted")) > ENOUGH:
-            break
-        while len(living) < instances:
-            living.append(born(url, folder, next(lives)))
-        time.sleep(seconds)
-        kill(living.popleft(), folder)
-    for child in living:
-        kill(child, folder)
-
-
-def kill(child: int, folder: Path) -> None:
-    os.kill(child, signal.SIGKILL)
-    _, status = os.waitpid(child, 0)
-    if not os.WIFSIGNALED(status):
-        append(folder / "trouble", f"process {child}", f"ended by itself: {status}")
+def kill(child: BaseProcess, folder: Path) -> None:
+    child.kill()
+    child.join()
+    if child.exitcode != -signal.SIGKILL:
+        append(folder / "trouble", f"process {child.pid}", f"ended by itself: {child.exitcode}")
 
 
 # What became of it
 
 
-async def survived(url: str, folder: Path, pauses: list[float], instances: int = 1) -> Tally:
+async def survived(url: str, folder: Path, pauses: Sequence[float], instances: int = 1) -> Tally:
     """Kills it after each of the pauses. A last one takes up what the dead left undone, when all their leases are
     over."""
     wall = Wall(folder / "posted")
+    # All that the lives do is done here once. Else each of them would load modules and compile statements.
+    import_module("apscheduler.schedulers.asyncio")
     room = tea.build(url, {"console": wall}, SystemClock())
-    await room.engine.handle(request("/tea house Ceylon", "house"))
+    await room.start()
+    for line in ("/tea house Ceylon", "/tea cup"):
+        await room.engine.handle(request(line, line))
+    await room.store.write(lambda tx: outbox.add_timer(tx, "tea whistle", f"cup{GROUP}x1", room.clock.now()))
+    await room.heartbeat.tick()
     await room.close()
-    program = [
-        sys.executable,
-        "-m",
-        "tests.storage.crash",
-        url,
-        str(folder),
-        str(instances),
-        *map(str, pauses),
-    ]
-    patience = 120 + 2 * sum((*pauses, *LONGER))
-    ended = await asyncio.to_thread(
-        subprocess.run, program, cwd=_ROOT, timeout=patience, check=False, capture_output=True, text=True
-    )
-    assert ended.returncode == 0, ended.stderr
-    assert lines(folder / "trouble") == [], ended.stderr
+
+    await kill_again_and_again(url, folder, instances, pauses)
+    assert lines(folder / "trouble") == []
     clock = VirtualClock(SystemClock().now() + 2 * outbox.LEASE)
     room = tea.build(url, {"console": wall}, clock)
     try:
@@ -218,7 +208,3 @@ async def _tally(room: tea.TeaRoom, folder: Path) -> Tally:
         assert connection.execute("PRAGMA foreign_key_check").fetchall() == []
         connection.close()
     return Tally(len(accepted), len(lost), sum(times - 1 for each in twice for times in each.values()))
-
-
-if __name__ == "__main__":
-    main(sys.argv[1], Path(sys.argv[2]), int(sys.argv[3]), [float(seconds) for seconds in sys.argv[4:]])

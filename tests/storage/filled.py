@@ -110,33 +110,29 @@ def load(database: Database, name: str) -> datetime:
     _, (version,) = tables.pop("alembic_version")
     upgrade(database, version)
     with database.schema_change() as connection:
-        schema = sa.MetaData()
-        schema.reflect(connection)
+        order = list(tables)  # SQLite checks references at the end of the migration.
         if not database.sqlite:
             connection.exec_driver_sql("SET LOCAL TIME ZONE 'UTC'")
-        for table in schema.sorted_tables:
-            if len(tables.get(table.name, ())) > 1:
-                _fill(connection, table, *tables[table.name])
+            order = [table for table, _ in sa.inspect(connection).get_sorted_table_and_fkc_names() if table]
+        for table in order:
+            if len(tables.get(table, ())) > 1:
+                _fill(connection, table, *tables[table])
     return at
 
 
-def _fill(connection: sa.Connection, table: sa.Table, columns: list[str], *rows: list[Any]) -> None:
+def _fill(connection: sa.Connection, table: str, columns: list[str], *rows: list[Any]) -> None:
     names = ", ".join(f'"{column}"' for column in columns)
     if connection.dialect.name == "sqlite":
         marks = ", ".join("?" * len(columns))
-        connection.exec_driver_sql(
-            f'INSERT INTO "{table.name}" ({names}) VALUES ({marks})', [*map(tuple, rows)]
-        )
+        connection.exec_driver_sql(f'INSERT INTO "{table}" ({names}) VALUES ({marks})', [*map(tuple, rows)])
         return
     # PostgreSQL reads each text as the type of its column.
     marks = ", ".join(["%s"] * len(columns))
     texts = [tuple(None if value is None else str(value) for value in row) for row in rows]
-    connection.exec_driver_sql(f'INSERT INTO "{table.name}" ({names}) VALUES ({marks})', texts)
-    if table.autoincrement_column is not None and "id" in columns:
-        last = f'(SELECT max(id) FROM "{table.name}")'
-        connection.exec_driver_sql(
-            f"""SELECT setval(pg_get_serial_sequence('"{table.name}"', 'id'), {last})"""
-        )
+    connection.exec_driver_sql(f'INSERT INTO "{table}" ({names}) VALUES ({marks})', texts)
+    if "id" in columns and isinstance(rows[0][columns.index("id")], int):
+        last = f'(SELECT max(id) FROM "{table}")'
+        connection.exec_driver_sql(f"""SELECT setval(pg_get_serial_sequence('"{table}"', 'id'), {last})""")
 
 
 if __name__ == "__main__":

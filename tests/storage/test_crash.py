@@ -8,7 +8,7 @@ from pathlib import Path
 from tests.storage.crash import ENOUGH, survived
 
 LIVES = 6
-SHORTEST, LONGEST = 0.05, 0.6
+SHORTEST, LONGEST = 0.005, 0.25
 """Seconds: short enough to die while starting, long enough to be busy with everything."""
 
 

@@ -2,34 +2,89 @@
 
 from __future__ import annotations
 
-import asyncio
-import subprocess
-import sys
+import os
+import shutil
+import sqlite3
+from collections.abc import Callable
+from contextlib import closing
+from itertools import count
 from pathlib import Path
+from typing import Any
 
-from storage.database import Database
+from adapters.console.stage import MAIN, account, where
+from bot.app.wiring import build
+from bot.boundary import Door, PlatformFacts, Reply, Request
+from bot.system import VirtualClock
+from storage.session import Session
+from storage.tables import metadata
+from tests.storage.forks import forked
 from tests.stories.test_privacy import SAID, lived, traces
-from tests.world import World
+from tests.world import START, World
 
-_ROOT = Path(__file__).parent.parent.parent
+STRIDE = 9
+"""Writes between two deaths."""
+DIED, ANSWERED = 9, 10
+"""Exit codes."""
+ERASE = Request(
+    "one", account("zoe"), where("zoe", MAIN), Door.LINE, line="/privacy erase sure:yes", known=PlatformFacts("zoe")
+)  # fmt: skip
 
 
-async def test_killed_while_somebody_is_erased(database_url: str) -> None:
-    Database(database_url).prepare()
-    world = World(database_url)
+def contents(path: Path) -> dict[str, list[str]]:
+    """All rows of all tables."""
+    with closing(sqlite3.connect(path)) as database:
+        return {
+            name: sorted(map(repr, database.execute(f'SELECT * FROM "{name}"'))) for name in metadata.tables
+        }
+
+
+def deadly(write: Callable[..., Any], left: list[int]) -> Callable[..., Any]:
+    """The same, until none is left."""
+
+    def writes(*given: Any, **values: Any) -> Any:
+        if left[0] == 0:
+            os._exit(DIED)
+        left[0] -= 1
+        return write(*given, **values)
+
+    return writes
+
+
+async def erase(path: Path, writes: int | None) -> None:
+    """Dies after so many writes, or when it has answered, before anything is posted. With None it lives to the end."""
+    app = build(f"sqlite:///{path}", {}, clock=VirtualClock(START))
+    if writes is not None:
+        left = [writes]
+        for name in ("write", "write_new", "write_many"):
+            setattr(Session, name, deadly(getattr(Session, name), left))
+    answer = await app.engine.handle(ERASE)
+    assert isinstance(answer, Reply)
+    assert answer.accepted
+    if writes is not None:
+        os._exit(ANSWERED)
+    await app.close()
+
+
+async def test_killed_while_somebody_is_erased(sqlite_template: Path, tmp_path: Path) -> None:
+    """One database is enough: test_crash kills us on both."""
+    path = shutil.copyfile(sqlite_template, tmp_path / "convenor.db")
+    world = World(f"sqlite:///{path}")
     await world.stage.open()
     ana, zoe = await lived(world)
     await world.stage.close()
+    before = contents(path)
+    # In a copy first: then no life has to compile the statements.
+    await erase(shutil.copyfile(path, tmp_path / "copy.db"), None)
 
-    program = [sys.executable, "-m", "tests.storage.erase", database_url]
-    ended = await asyncio.to_thread(
-        subprocess.run, program, cwd=_ROOT, timeout=600, check=False, capture_output=True, text=True
-    )
-    assert ended.returncode == 0, ended.stderr
-    before, *lives = [line.split()[1] for line in ended.stdout.splitlines()]
-    assert len(lives) > 3, ended.stdout
-    assert set(lives[:-1]) == {before}, "whoever died before the end has changed nothing"
-    assert lives[-1] != before
+    for writes in count(0, STRIDE):
+        life = forked(erase, path, writes)
+        life.join()
+        if life.exitcode == ANSWERED:
+            break
+        assert life.exitcode == DIED
+        assert contents(path) == before, f"it died after {writes} writes, and has changed something"
+    assert writes >= 3 * STRIDE
+    assert contents(path) != before
 
     heard = await world.restarts()
     assert any("From participant 2." in post for post in heard.posts), "the cards are redrawn all the same"

@@ -113,32 +113,28 @@ def may(least: Role) -> list[Role]:
     return [role for role in Role if role.rank >= least.rank]
 
 
-@pytest.mark.parametrize(
-    ("path", "roles"),
-    [
+async def test_rights_by_role(tearoom: World) -> None:
+    await tearoom.person("ana").says("/tea house Ceylon")
+    for role in Role:
+        await tearoom.person(f"one{role}").says(f"/tea sit {role}")
+        await tearoom.person(f"waiting{role}").says(f"/tea sit {role} pending:yes")
+    for path, roles in (
         ("tea hello", list(Role)),
         ("tea watch", list(Role)),
         ("tea sip", may(Role.MEMBER)),
         ("tea pour", may(Role.FACILITATOR)),
         ("tea shut", may(Role.COORDINATOR)),
-    ],
-)
-async def test_rights_by_role(tearoom: World, path: str, roles: list[Role]) -> None:
-    await tearoom.person("ana").says("/tea house Ceylon")
-    for role in Role:
-        somebody = tearoom.person(f"one{role}")
-        await somebody.says(f"/tea sit {role}")
-        heard = await somebody.says(f"/{path}")
-        assert heard.ok == (role in roles), (path, role, heard.text)
-        assert heard.why == (None if role in roles else Why.NOT_ALLOWED)
-        waiting = tearoom.person(f"waiting{role}")
-        await waiting.says(f"/tea sit {role} pending:yes")
-        heard = await waiting.says(f"/{path}")
-        assert heard.ok == (path == "tea hello"), (path, role, heard.text)
-    stranger = await tearoom.person("zoe").says(f"/{path}")
-    assert stranger.ok == (path == "tea hello")
-    if not stranger.ok:
-        assert stranger.text == "Only members can do this."
+    ):
+        for role in Role:
+            heard = await tearoom.person(f"one{role}").says(f"/{path}")
+            assert heard.ok == (role in roles), (path, role, heard.text)
+            assert heard.why == (None if role in roles else Why.NOT_ALLOWED), (path, role)
+            heard = await tearoom.person(f"waiting{role}").says(f"/{path}")
+            assert heard.ok == (path == "tea hello"), (path, role, heard.text)
+        stranger = await tearoom.person("zoe").says(f"/{path}")
+        assert stranger.ok == (path == "tea hello"), path
+        if not stranger.ok:
+            assert stranger.text == "Only members can do this.", path
 
 
 async def test_what_was_not_allowed_is_not_on_the_record(tearoom: World) -> None:
@@ -241,19 +237,19 @@ async def test_a_forged_button_shows_nothing_of_a_group_that_cannot_be_seen_from
     assert (await press(tearoom, "zoe", "tea hello", group=str(ceylon))).accepted
 
 
-@pytest.mark.parametrize("group", ["99", "99999999999999999999", "-1", "0", "one", "1 ", "²", KEY_MARK + "1"])
-async def test_a_forged_group_is_no_group(tearoom: World, group: str) -> None:
+async def test_a_forged_group_is_no_group(tearoom: World) -> None:
     # He sits in one group only: in private, a command that names none would mean that one.
     await open_house(tearoom)
-    forged = await press(tearoom, "ben", "tea sip", group=group)
-    assert forged.why in (Why.NOT_FOUND, Why.MALFORMED), text_of(forged)
+    for group in ("99", "99999999999999999999", "-1", "0", "one", "1 ", "²", KEY_MARK + "1"):
+        forged = await press(tearoom, "ben", "tea sip", group=group)
+        assert forged.why in (Why.NOT_FOUND, Why.MALFORMED), (group, text_of(forged))
 
 
-@pytest.mark.parametrize("path", ["tea whistle", "tea nothing", "", "edit", "TEA SIP"])
-async def test_a_forged_path_is_refused(tearoom: World, path: str) -> None:
+async def test_a_forged_path_is_refused(tearoom: World) -> None:
     await open_house(tearoom)
-    forged = await press(tearoom, "ben", path, cup=tea.Cup(1, 1).key, draft="x")
-    assert forged.why in (Why.UNKNOWN_COMMAND, Why.NOT_FOUND)
+    for path in ("tea whistle", "tea nothing", "", "edit", "TEA SIP"):
+        forged = await press(tearoom, "ben", path, cup=tea.Cup(1, 1).key, draft="x")
+        assert forged.why in (Why.UNKNOWN_COMMAND, Why.NOT_FOUND), path
 
 
 # What goes wrong
@@ -358,13 +354,14 @@ async def test_control_characters_never_come_back(tearoom: World) -> None:
     assert await shelf(tearoom) == 0
 
 
-@pytest.mark.parametrize("typed", [f'/tea drink "{KEY_MARK}cup1x1"', f"/tea drink {KEY_MARK}cup1x1"])
-async def test_the_mark_of_a_key_cannot_be_typed(tearoom: World, typed: str) -> None:
+async def test_the_mark_of_a_key_cannot_be_typed(tearoom: World) -> None:
     ana, _ = await open_house(tearoom)
     await ana.says("/tea cup")
-    heard = await ana.says(typed.replace("cup1x1", tea.Cup(await house(tearoom), 1).key))
-    assert heard.why is Why.MALFORMED
-    assert "control characters" in heard.text
+    marked = KEY_MARK + tea.Cup(await house(tearoom), 1).key
+    for typed in (f'/tea drink "{marked}"', f"/tea drink {marked}"):
+        heard = await ana.says(typed)
+        assert heard.why is Why.MALFORMED
+        assert "control characters" in heard.text
     assert "tea.drunk" not in await kinds(tearoom)
 
 

@@ -122,16 +122,15 @@ async def test_a_copy_is_not_used_unseen(world: World) -> None:
 
 async def test_a_dump_of_a_postgresql_database_is_not_used_unseen(databases: Databases) -> None:
     """It has no mark. But the file beside the database knows of an entry that it lacks."""
-    url = databases.fresh(empty=True)
+    url = databases.another()
     name = make_url(url).database
-    Database(url).prepare()
     world = World(url)
     await world.stage.open()
     ana, ben = await seated(world, ana=GOVERNMENT, ben=CIVIL)
     await ana.says('/poll "Green tea?" closes:"in 2 days"')
     assert (await ben.says("/vote P-1 yes")).ok
     await world.stage.close()
-    databases.admin.execute(f'CREATE DATABASE "{name}_dump" TEMPLATE "{name}"')
+    databases.admin.execute(f'CREATE DATABASE "{name}_dump" TEMPLATE "{name}" STRATEGY file_copy')
     await world.stage.open()
     for actor in (ana, ben):
         await actor.says("/vote P-1 no")
