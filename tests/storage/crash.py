@@ -1,6 +1,6 @@
 """A bot that is killed again and again while it works, and what became of all that it accepted.
 
-After each pause the oldest of the instances is killed, and another one starts on the same database. Each is a fork of
+After each pause one of the instances is killed, and another one starts on the same database. Each is a fork of
 this process, which has loaded all that it needs. They work as fast as they can.
 
 In `FOLDER/accepted` stands each request whose answer was given (what was asked, its id, the answer), in
@@ -23,6 +23,7 @@ from pathlib import Path
 
 from bot.addresses import AccountRef, ChannelRef, MessageRef
 from bot.boundary import Door, PlatformFacts, Reply, Request, View
+from bot.jobs import heartbeat
 from bot.record import chain
 from bot.system import SystemClock, VirtualClock
 from bot.text.plain import plain, plain_reply
@@ -31,16 +32,14 @@ from storage.session import Session
 from tests.bench.measure import Tally
 from tests.engine import tea
 from tests.storage.forks import forked
+from tests.world import PATIENCE
 
-ANA = AccountRef("console", "local", "ana")
 AT_ONCE = 24
-"""Requests in flight."""
+"""Requests in flight. Each is of another person: those of one person take turns."""
 ENOUGH = 500
 """Lines of what was accepted: that nothing is lost of a hundred proves little."""
-LONGER = (0.25, 0.5, 0.75, 1.0, 1.5, 2.0, 3.0, 4.0, 8.0, 16.0, 32.0, 64.0)
-"""Pauses that follow until it is enough. On a busy machine short lives end before they have begun."""
-GLANCE = 0.05
-"""Seconds between two looks at whether it is enough."""
+GLANCE = 0.01
+"""Seconds between two looks at how many there are."""
 GROUP = 1
 """The only one."""
 
@@ -84,12 +83,19 @@ def lines(path: Path) -> list[list[str]]:
     return [line.split("\t") for line in path.read_text().splitlines()] if path.exists() else []
 
 
-def request(line: str, key: str) -> Request:
-    return Request(key, ANA, tea.channel(), Door.LINE, line=line, known=PlatformFacts(name="ana"))
+def request(line: str, key: str, name: str = "ana") -> Request:
+    who = AccountRef("console", "local", name)
+    return Request(key, who, tea.channel(), Door.LINE, line=line, known=PlatformFacts(name=name))
+
+
+def take_cup(key: str) -> Request:
+    """The key begins with the name of who asks."""
+    return request("/tea cup", key, key.partition("-")[0])
 
 
 async def live(url: str, folder: Path, life: int) -> None:
     """Takes cups for ever, and promises that a kettle will whistle for each third of them."""
+    heartbeat.FIRST_BEAT = 0.0  # Else most lives would be over before their scheduler starts.
     clock = SystemClock()
     room = tea.build(url, {"console": Wall(folder / "posted")}, clock)
     await room.start()
@@ -101,8 +107,8 @@ async def live(url: str, folder: Path, life: int) -> None:
 
     async def works(who: int) -> None:
         for number in count():
-            key = f"{life}-{who}-{number}"
-            answer = await room.engine.handle(request("/tea cup", key))
+            key = f"guest{who}-{life}-{number}"
+            answer = await room.engine.handle(take_cup(key))
             assert isinstance(answer, Reply), answer
             text = plain_reply(answer, answer.reader, buttons=False)
             if not answer.accepted:
@@ -119,24 +125,20 @@ async def live(url: str, folder: Path, life: int) -> None:
 
 
 async def kill_again_and_again(url: str, folder: Path, instances: int, pauses: Sequence[float]) -> None:
-    def is_enough() -> bool:
-        return len(lines(folder / "accepted")) > ENOUGH
-
+    """Each third life is killed while it starts. For the others the pause begins when their share of ENOUGH is done:
+    on a busy machine they would be over before they have begun."""
     lives, living = count(), deque[BaseProcess]()
     try:
-        for number, seconds in enumerate((*pauses, *LONGER)):
-            if number >= len(pauses) and is_enough():
-                break
+        for number, seconds in enumerate(pauses, 1):
             while len(living) < instances:
                 living.append(forked(live, url, folder, next(lives)))
-            if number < len(pauses):
-                await asyncio.sleep(seconds)
-            else:
-                for _ in range(round(seconds / GLANCE)):
+            is_starting = number % 3 == 2
+            share = 0 if is_starting else ENOUGH * number / len(pauses)
+            async with asyncio.timeout(PATIENCE):
+                while len(lines(folder / "accepted")) < share and all(each.is_alive() for each in living):
                     await asyncio.sleep(GLANCE)
-                    if is_enough():
-                        break
-            kill(living.popleft(), folder)
+            await asyncio.sleep(seconds)
+            kill(living.pop() if is_starting else living.popleft(), folder)
     finally:
         for child in living:
             kill(child, folder)
@@ -162,6 +164,8 @@ async def survived(url: str, folder: Path, pauses: Sequence[float], instances: i
     await room.start()
     for line in ("/tea house Ceylon", "/tea cup"):
         await room.engine.handle(request(line, line))
+    seats = (request("/tea sit member", f"seat {who}", f"guest{who}") for who in range(AT_ONCE))
+    await asyncio.gather(*map(room.engine.handle, seats))
     await room.store.write(lambda tx: outbox.add_timer(tx, "tea whistle", f"cup{GROUP}x1", room.clock.now()))
     await room.heartbeat.tick()
     await room.close()
@@ -197,7 +201,7 @@ async def _tally(room: tea.TeaRoom, folder: Path) -> Tally:
     lost = (set(cups.values()) - set(recorded)) | (kettles - set(whistled)) | silent
     # Asked again, they are answered alike and nothing more is done.
     for key, text in list(cups.items())[:: max(1, len(cups) // 20)]:
-        again = await room.engine.handle(request("/tea cup", key))
+        again = await room.engine.handle(take_cup(key))
         assert isinstance(again, Reply)
         assert text in plain_reply(again, again.reader, buttons=False)
     assert await room.store.read(lambda tx: tea.cups(tx, GROUP)) == len(recorded)

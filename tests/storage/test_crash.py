@@ -7,9 +7,9 @@ from pathlib import Path
 
 from tests.storage.crash import ENOUGH, survived
 
-LIVES = 6
-SHORTEST, LONGEST = 0.005, 0.25
-"""Seconds: short enough to die while starting, long enough to be busy with everything."""
+LIVES = 9
+SHORTEST, LONGEST = 0.0, 0.05
+"""Seconds: as long as a start takes, or several commits and posts."""
 
 
 def instants(url: str) -> list[float]:
