@@ -88,7 +88,7 @@ class Kept:
                 known = resting.pop()
             except IndexError:  # Threads ask at once.
                 made: _Kept = _CONNECT(database, writes=writes)
-                made.prepare_threshold, made.back = 0, resting
+                made.back = resting
                 return made
             if not cut(known):
                 known.lent = True

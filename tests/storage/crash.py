@@ -134,9 +134,10 @@ async def kill_again_and_again(url: str, folder: Path, instances: int, pauses: S
                 living.append(forked(live, url, folder, next(lives)))
             is_starting = number % 3 == 2
             share = 0 if is_starting else ENOUGH * number / len(pauses)
-            async with asyncio.timeout(PATIENCE):
-                while len(lines(folder / "accepted")) < share and all(each.is_alive() for each in living):
-                    await asyncio.sleep(GLANCE)
+            for _ in range(round(PATIENCE / GLANCE)):
+                if len(lines(folder / "accepted")) >= share or not all(each.is_alive() for each in living):
+                    break
+                await asyncio.sleep(GLANCE)
             await asyncio.sleep(seconds)
             kill(living.pop() if is_starting else living.popleft(), folder)
     finally:
