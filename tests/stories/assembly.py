@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from datetime import datetime
+from datetime import datetime, timedelta
 
 from bot.boundary import Answer, Reply
 from storage.session import Session
 from tests.snapshot import played_once
-from tests.world import Actor, World, text_of
+from tests.world import Actor, Heard, World, text_of
 
 GOVERNMENT, PRIVATE, CIVIL, TECHNICAL = "government", "private sector", "civil society", "technical community"
 
@@ -39,6 +39,12 @@ async def in_a_row(world: World, lines: Iterable[tuple[Actor, str]]) -> None:
         assert isinstance(answer, Reply), (line, text_of(answer))
         assert answer.accepted, (line, text_of(answer))
     await world.passes(seconds=0)
+
+
+async def days_later(world: World, days: int) -> Heard:
+    """What is due by then happens at once. For results: the reminders of the days between are not written."""
+    world.stage.clock.move(timedelta(days=days))
+    return await world.passes(seconds=0)
 
 
 async def at_once(world: World, moment: datetime, actor: Actor, line: str) -> Answer:

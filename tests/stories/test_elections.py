@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import asyncio
+
 import pytest
 import sqlalchemy as sa
 
@@ -283,10 +285,12 @@ async def two_weeks_later(world: World) -> Heard:
 
 async def cast(world: World, people: list[Actor], ballots: str) -> None:
     rankings = [ranking for ranking, number in stored(ballots) for _ in range(number)]
-    for person, ranking in zip(people, rankings, strict=True):
-        answer = await world.sends(person.request(f'/vote P-2 "{ranking}"'))
+    requests = (
+        each.request(f'/vote P-2 "{ranking}"') for each, ranking in zip(people, rankings, strict=True)
+    )
+    for answer in await asyncio.gather(*map(world.sends, requests)):
         assert isinstance(answer, Reply)
-        assert answer.why is None, ranking
+        assert answer.why is None, answer
 
 
 async def test_kubernetes_2023(world: World) -> None:

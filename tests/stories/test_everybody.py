@@ -6,7 +6,7 @@ from bot.blocks import Tone
 from bot.boundary import Form
 from bot.refusals import Why
 from tests.snapshot import played_once
-from tests.stories.assembly import CIVIL, GOVERNMENT, seated
+from tests.stories.assembly import CIVIL, GOVERNMENT, in_a_row, seated
 from tests.surfaces.book import written
 from tests.world import Actor, World
 
@@ -66,8 +66,8 @@ async def test_eleven_comments_hold_the_next_call_until_each_has_its_answer(worl
 async def test_the_same_letter_forty_times_has_one_answer_and_abuse_is_hidden(world: World) -> None:
     ana, _ = await public(world)
     assert (await ana.says('/poll "Draft" asks:comments answers:together closes:"in 7 days"')).ok
-    for number in range(40):
-        assert (await world.person(f"sender{number}").says('/comment P-1 "Stop this draft!"')).ok
+    senders = world.people(*(f"sender{number}" for number in range(40)))
+    await in_a_row(world, ((each, '/comment P-1 "Stop this draft!"') for each in senders))
     for name in ("eve", "fay", "gus"):
         assert (await world.person(name).says(f'/comment P-1 "{name} is a fool"')).ok
     assert (await ana.says('/objection hide O-41 "It insults somebody."')).ok

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import asyncio
+
 from bot.boundary import Form
 from bot.refusals import Why
 from commands.poll.counting.ballot_files import read
@@ -140,10 +142,12 @@ async def test_the_vote_of_debian_on_init_systems(world: World) -> None:
         await world.sends(ana.request(f"/member import {' | '.join(f'@{name}' for name in some)}"))
     await world.sends(ana.request("/objection choose P-1.2"))
     ballots = [ballot for ballot, number in published.ballots.items() for _ in range(number)]
+    votes = []
     for voter, ballot in zip(world.people("ana", *names), ballots, strict=True):
         assert isinstance(ballot, Ranked)
         ranking = " > ".join(" = ".join(str(option + 1) for option in level) for level in ballot.tiers)
-        await world.sends(voter.request(f'/vote P-2 "{ranking}"'))
+        votes.append(voter.request(f'/vote P-2 "{ranking}"'))
+    await asyncio.gather(*map(world.sends, votes))
     assert "425 of 425 voted." in "".join((await two_weeks_later(world)).posts)
     assert await text_of_part(world, "2") == ("Systemd but we support exploring alternatives", "")
     assert len(await facts(world, "objection.answered")) == 7
