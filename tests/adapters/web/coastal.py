@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
+from tests.adapters.web.beginnings import played_once
 from tests.adapters.web.site import Page, Site, Visitor, link_in
 
 AT = "/coastal-data-wg"
@@ -43,6 +44,7 @@ async def sends(who: Visitor, button: str, form: Page, /, **fields: str) -> Page
     return sent
 
 
+@played_once
 async def started(site: Site) -> Coastal:
     """The invitations have come, with a first question. The group becomes public in two days."""
     hana = site.visitor()
@@ -109,3 +111,9 @@ async def at_work(coastal: Coastal) -> None:
     await coastal.begins("Question", "Ask 6 people", question="Meet in Mombasa in March?")
     await coastal.begins("Meeting", "Invite 6 people", when="tomorrow 14:00")
     site.letters.take()
+
+
+@played_once
+async def in_the_midst(site: Site) -> Coastal:
+    await at_work(coastal := await started(site))
+    return coastal

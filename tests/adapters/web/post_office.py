@@ -10,6 +10,7 @@ from contextlib import AsyncExitStack, asynccontextmanager
 from dataclasses import dataclass
 from email.message import EmailMessage
 from email.utils import make_msgid
+from functools import cache
 
 import pytest
 from aiosmtplib import send
@@ -115,9 +116,15 @@ async def _update_selected(
     return await _UPDATE_SELECTED(box, selected, wait_on=None if has_news else wait_on)
 
 
+@cache
+def _port() -> int:
+    """Always the same: then a site can begin as the one before did (beginnings.py)."""
+    return free_port()
+
+
 @asynccontextmanager
 async def opened_office(database: str) -> AsyncIterator[PostOffice]:
-    port = free_port()
+    port = _port()
     given = Namespace(
         host="127.0.0.1", port=port, debug=False, cert=None, key=None, tls=False, proxy_protocol=None,
         inherited_sockets=None, passlib_cfg=None, demo_data=False, demo_user="bot", demo_password="secret",

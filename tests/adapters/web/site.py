@@ -30,6 +30,8 @@ from tests.world import PATIENCE, App, World
 
 SECRET = "a-secret-of-more-than-thirty-two-letters"
 POLICY = default.clone(header_factory=Headers())
+_FREE: list[tuple[int, int]] = []
+"""Ports of sites that have closed. The next one has the same address, so it can begin as they did (beginnings.py)."""
 _FIELD = re.compile(r'<input type="hidden" name="([^"]+)" value="([^"]*)">')
 _BUTTON = re.compile(r'<button[^>]*name="([^"]+)" value="([^"]*)"[^>]*>([^<]*)')
 _IN_SENTENCE = re.compile(r'<button[^>]*form="opens".*?</button>')
@@ -176,6 +178,7 @@ class Site:
     world: World
     letters: Letters
     platform: WebPlatform[Session]
+    settings: Mapping[str, str]
     _open: list[ClientSession] = field(default_factory=list)
 
     def visitor(self, *, cookies: bool = True) -> Visitor:
@@ -196,14 +199,14 @@ class Site:
 async def mail_server(letters: Letters, port: int, *, all_letters: bool = True) -> asyncio.Server:
     loop = asyncio.get_running_loop()
     return await loop.create_server(
-        lambda: SMTP(letters, loop=loop, enable_SMTPUTF8=all_letters), "127.0.0.1", port
+        lambda: SMTP(letters, hostname="localhost", loop=loop, enable_SMTPUTF8=all_letters), "127.0.0.1", port
     )
 
 
 @asynccontextmanager
 async def opened(url: str, all_letters: bool = True, /, **settings: str) -> AsyncIterator[Site]:
     """Serves a fresh database at `url`. `all_letters`: the mail server knows addresses in any."""
-    port, mail_port = free_port(), free_port()
+    port, mail_port = ports = _FREE.pop() if _FREE else (free_port(), free_port())
     letters = Letters(port=mail_port)
     mails = await mail_server(letters, mail_port, all_letters=all_letters)
     given = {
@@ -229,7 +232,7 @@ async def opened(url: str, all_letters: bool = True, /, **settings: str) -> Asyn
     services = Services(engine=world.app.engine, vault=vault, clock=world.stage.clock, serve=server.serve)
     running = asyncio.create_task(made[-1].run(services))
     await asyncio.sleep(0)
-    site = Site(f"http://127.0.0.1:{port}", world, letters, made[-1])
+    site = Site(f"http://127.0.0.1:{port}", world, letters, made[-1], given)
     try:
         yield site
     finally:
@@ -238,4 +241,5 @@ async def opened(url: str, all_letters: bool = True, /, **settings: str) -> Asyn
         await asyncio.gather(running, return_exceptions=True)
         await server.stop()
         mails.close()
+        _FREE.append(ports)
         await world.stage.close()

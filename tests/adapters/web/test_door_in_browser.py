@@ -11,7 +11,7 @@ from playwright.async_api import Error, Page
 
 from tests.adapters.program import free_port
 from tests.adapters.web.site import Site, link_in, text_of
-from tests.adapters.web.test_door import asked, founded, joins, result
+from tests.adapters.web.test_door import asked, founded, joins, result, with_amina
 from tests.browser import Browser, faults, overflow
 
 
@@ -59,8 +59,7 @@ async def _press(page: Page, label: str) -> None:
 
 
 async def test_a_page_of_another_site_cannot_vote(site: Site, browser: Browser) -> None:
-    await founded(site)
-    await joins(site, site.visitor())
+    await with_amina(site)
     link = await asked(site)
     page_of_ours = await site.visitor().reads(link)
     _, vote = page_of_ours.sends("No")
@@ -77,8 +76,7 @@ async def test_a_page_of_another_site_cannot_vote(site: Site, browser: Browser) 
 
 async def test_who_follows_a_link_to_outside_does_not_say_from_where(site: Site, browser: Browser) -> None:
     """The address of the page lets people in."""
-    await founded(site)
-    await joins(site, site.visitor())
+    await with_amina(site)
     async with browser.page(scripts=False) as page, _elsewhere("<p>The budget</p>") as (outside, heard):
         await page.goto(await asked(site, rest=f'text:"It is here: {outside}"'))
         async with page.expect_navigation():
@@ -108,8 +106,7 @@ async def _elsewhere(text: str) -> AsyncIterator[tuple[str, list[Mapping[str, st
 
 async def test_everybody_can_use_its_pages(site: Site, browser: Browser) -> None:
     """Axe finds no fault, and nothing is wider than a small phone."""
-    await founded(site)
-    await joins(site, site.visitor())
+    await with_amina(site)
     link = await asked(site)
     async with browser.page(width=320, dark=True) as page:
         for address in ("/in", "/harmattan/ask/member.join", link, "/inbox"):

@@ -10,7 +10,7 @@ from adapters.web.mail_links import as_text
 from bot.blocks import Paragraph
 from bot.boundary import Reader
 from bot.text import Link, Text
-from tests.adapters.web.coastal import AT, PURPOSE, REPORT, at_work, sends, started
+from tests.adapters.web.coastal import AT, PURPOSE, REPORT, in_the_midst, sends, started
 from tests.adapters.web.site import Page, Site, Visitor, link_in, text_of
 
 HEAD = "Coastal Data WG Decisions Meetings Actions"
@@ -21,8 +21,7 @@ def headings(page: Page) -> list[str]:
 
 
 async def test_what_comes_first_on_each_page(site: Site) -> None:
-    coastal = await started(site)
-    await at_work(coastal)
+    coastal = await in_the_midst(site)
     hana, luz, stranger = coastal.hana, coastal.members["luz"], site.visitor()
 
     home = await luz.reads(AT)
@@ -105,8 +104,7 @@ def in_sight(form: Page) -> list[str]:
 
 
 async def test_all_that_waits_leads_to_its_page_and_no_form_is_long(site: Site) -> None:
-    coastal = await started(site)
-    await at_work(coastal)
+    coastal = await in_the_midst(site)
     hana, luz = coastal.hana, coastal.members["luz"]
     assert f'<p class="title"><a href="{AT}/O-1">' in (await luz.reads(AT)).text
 

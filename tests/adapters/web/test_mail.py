@@ -18,7 +18,7 @@ from bot.system import VirtualClock
 from storage.session import Session
 from tests.adapters.program import free_port, piped
 from tests.adapters.web.site import Site
-from tests.adapters.web.test_door import founded, joins
+from tests.adapters.web.test_door import with_amina
 from tests.world import START
 
 
@@ -46,8 +46,7 @@ async def test_check_says_what_is_missing_and_what_the_dns_needs(site: Site) -> 
 
 
 async def test_a_server_that_is_away_loses_nothing(site: Site) -> None:
-    await founded(site)
-    await joins(site, site.visitor())
+    await with_amina(site)
     ana = site.world.person("ana")
     site.letters.away = True
     assert (await ana.says('/poll open "Shall we meet on Monday?" closes:"in 5 days"')).ok
@@ -63,8 +62,7 @@ async def test_a_server_that_is_away_loses_nothing(site: Site) -> None:
 
 
 async def test_the_day_before_a_meeting_an_e_mail_has_the_link_and_a_file_for_calendars(site: Site) -> None:
-    await founded(site)
-    await joins(site, site.visitor())
+    await with_amina(site)
     ana = site.world.person("ana")
     await ana.says('/meet "Budget call" "8 december 14:00" link:https://call.example.org/tea')
     assert not site.letters.take()
@@ -79,9 +77,7 @@ async def test_the_day_before_a_meeting_an_e_mail_has_the_link_and_a_file_for_ca
 
 
 async def test_the_calendar_of_members_has_the_link_and_that_of_the_public_has_not(site: Site) -> None:
-    await founded(site)
-    browser = site.visitor()
-    await joins(site, browser)
+    browser = await with_amina(site)
     await site.world.person("ana").says('/meet "8 december 14:00" link:https://call.example.org/tea')
     page = (await browser.reads("/harmattan")).text
     own = re.search(r"/harmattan\.ics\?for=[^\"]+", page)

@@ -16,7 +16,7 @@ from bot.parse.token import pack
 from bot.record.published import read_fingerprint
 from bot.system import new_key
 from tests.adapters.web.site import Site, Visitor, link_in, text_of
-from tests.adapters.web.test_door import MAIL, asked, founded, joins
+from tests.adapters.web.test_door import MAIL, asked, with_amina
 from tests.browser import Browser, faults
 from tests.world import text_of as said
 
@@ -146,8 +146,7 @@ async def test_six_people_live_two_weeks_without_a_chat(site: Site) -> None:
 
 
 async def test_the_result_of_a_public_group_can_be_forwarded(site: Site) -> None:
-    await founded(site)
-    await joins(site, amina := site.visitor())
+    amina = await with_amina(site)
     ana = site.world.person("ana")
     await amina.presses("Yes", await amina.reads(await asked(site)))
     await ana.says("/vote P-1 yes")
@@ -180,8 +179,7 @@ async def test_the_result_of_a_public_group_can_be_forwarded(site: Site) -> None
 
 
 async def test_results_of_two_groups_share_an_e_mail_from_convenor(site: Site) -> None:
-    await founded(site)
-    await joins(site, site.visitor())
+    await with_amina(site)
     ana, ben = site.world.people("ana", "ben")
     await ben.says("/group create Sahel", "sahel")
     await ben.says("/join government", "sahel")
@@ -208,8 +206,7 @@ async def test_results_of_two_groups_share_an_e_mail_from_convenor(site: Site) -
 
 
 async def test_who_chose_one_e_mail_a_week_reads_each_result_there_once(site: Site) -> None:
-    await founded(site)
-    await joins(site, amina := site.visitor())
+    amina = await with_amina(site)
     ana = site.world.person("ana")
     await ana.says('/poll open "Tea?" closes:"9 december 12:00"')
     await site.world.passes(days=1)
@@ -224,8 +221,7 @@ async def test_who_chose_one_e_mail_a_week_reads_each_result_there_once(site: Si
 
 
 async def test_no_minutes_are_sent_of_a_meeting_that_goes_on(site: Site) -> None:
-    await founded(site)
-    await joins(site, site.visitor())
+    await with_amina(site)
     ana = site.world.person("ana")
     await ana.says('/meet "8 december 14:00"')
     await site.world.passes_until(day(8, 14, 5))
@@ -240,8 +236,7 @@ async def test_no_minutes_are_sent_of_a_meeting_that_goes_on(site: Site) -> None
 
 
 async def test_a_result_to_forward_tells_nobody_s_vote(site: Site, browser: Browser) -> None:
-    await founded(site)
-    await joins(site, amina := site.visitor())
+    amina = await with_amina(site)
     ana, ben = site.world.people("ana", "ben")
     await ben.says("/join government")
     await amina.presses("No", await amina.reads(await asked(site, "Tea?", "group_threshold:majority")))

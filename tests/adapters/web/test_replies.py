@@ -22,8 +22,9 @@ from bot.system import VirtualClock
 from commands.letter.handlers import A_DAY
 from storage.letters import answer as answer_of
 from tests.adapters.program import free_port
+from tests.adapters.web.beginnings import played_once
 from tests.adapters.web.post_office import US, PostOffice, opened_office
-from tests.adapters.web.site import link_in, opened, text_of
+from tests.adapters.web.site import Site, link_in, opened, text_of
 from tests.adapters.web.test_invitations import HLA, KAJA, begun, invites, letters
 from tests.surfaces.book import as_in_book
 from tests.world import PATIENCE, START, Actor
@@ -37,10 +38,11 @@ async def office(story_url: str) -> AsyncIterator[PostOffice]:
         yield office
 
 
-async def invited(office: PostOffice) -> tuple[Actor, EmailMessage]:
+@played_once
+async def invited(site: Site) -> tuple[Actor, EmailMessage]:
     """Ana has a question, and Kaja an e-mail about it."""
-    ana = await begun(office.site)
-    _, came = await invites(office.site, ana)
+    ana = await begun(site)
+    _, came = await invites(site, ana)
     return ana, came[KAJA]
 
 
@@ -49,7 +51,7 @@ async def votes(ana: Actor, poll: str = "P-1") -> str:
 
 
 async def test_an_answer_is_counted_once_and_deleted(office: PostOffice) -> None:
-    ana, letter = await invited(office)
+    ana, letter = await invited(office.site)
     assert "Or answer this e-mail: write yes, no or abstain in the first line." in text_of(letter)
     assert letter["Reply-To"] is None, "the answer comes to us"
     mail = await office.replies(letter, "Yes because the budget is fine", Subject="A vote")
@@ -74,7 +76,7 @@ async def test_an_answer_is_counted_once_and_deleted(office: PostOffice) -> None
 
 
 async def test_our_answers_are_as_in_the_book(office: PostOffice) -> None:
-    ana, letter = await invited(office)
+    ana, letter = await invited(office.site)
     mark = str(letter["Message-ID"]).strip("<>").partition("@")[0]
     where, question = ChannelRef("web", "", "@somebody"), "Shall we publish the draft?"
     for surface, text in (
@@ -93,7 +95,7 @@ async def test_our_answers_are_as_in_the_book(office: PostOffice) -> None:
 
 async def test_an_answer_waits_for_the_mail_server(office: PostOffice) -> None:
     """It is promised with the vote, so the e-mail can go from the mailbox at once."""
-    ana, letter = await invited(office)
+    ana, letter = await invited(office.site)
     office.site.letters.away = True
     for text in ("Maybe", "Dear all, I agree. Kind regards"):
         await office.arrives(office.reply(letter, text))
@@ -110,7 +112,7 @@ async def test_two_instances_answer_once(postgres_url: str) -> None:
         opened_office(postgres_url) as office,
         opened(postgres_url, CONVENOR_IMAP_URL=office.url) as other,
     ):
-        _, letter = await invited(office)
+        _, letter = await invited(office.site)
         await other.world.passes(minutes=1)
         for number in range(A_DAY):
             await office.replies(letter, f"Thought {number}.")
@@ -123,7 +125,7 @@ async def test_two_instances_answer_once(postgres_url: str) -> None:
 async def test_yes_counts_only_if_the_email_held_the_whole_text_and_asked_one_thing(
     office: PostOffice,
 ) -> None:
-    ana, letter = await invited(office)
+    ana, letter = await invited(office.site)
     await office.replies(letter, "yes")
     await office.answer()
 
@@ -155,7 +157,7 @@ async def test_yes_counts_only_if_the_email_held_the_whole_text_and_asked_one_th
 
 async def test_what_is_not_certain_is_no_vote(office: PostOffice) -> None:
     """Each line of the table in the guide for operators, wrong. The last answer is right."""
-    ana, letter = await invited(office)
+    ana, letter = await invited(office.site)
     answers: list[EmailMessage] = []
     silent = {
         "Auto-Submitted": "auto-replied", "Precedence": "bulk", "List-Id": "<x.example.org>",
@@ -187,7 +189,7 @@ async def test_what_is_not_certain_is_no_vote(office: PostOffice) -> None:
 
 
 async def test_a_longer_text_becomes_a_comment_or_an_objection(office: PostOffice) -> None:
-    ana, letter = await invited(office)
+    ana, letter = await invited(office.site)
     await office.replies(letter, "The islands are missing in section 3 of the draft.")
     page = await office.site.visitor().reads(link_in(await office.answer()))
     text = "The islands are missing in section 3 of the draft."
@@ -198,7 +200,7 @@ async def test_a_longer_text_becomes_a_comment_or_an_objection(office: PostOffic
 
 
 async def test_several_secret_changed_and_closed_questions(office: PostOffice) -> None:
-    ana, letter = await invited(office)
+    ana, letter = await invited(office.site)
     assert (await ana.says('/poll amend P-1 text:"With the names of all members."')).ok
     await office.replies(letter, "yes")
     changed = await office.answer()
@@ -227,7 +229,7 @@ async def test_several_secret_changed_and_closed_questions(office: PostOffice) -
 
 
 async def test_stop_ends_our_emails_and_reports_of_refusal_are_understood(office: PostOffice) -> None:
-    ana, letter = await invited(office)
+    ana, letter = await invited(office.site)
     await office.posts(_report(letter))
     await office.holds()
     await office.site.world.passes(minutes=1)
@@ -272,7 +274,7 @@ Content-Type: message/rfc822
 
 async def test_machines_do_not_talk_for_ever_and_broken_emails_harm_nothing(office: PostOffice) -> None:
     """Somebody's server answers each of our e-mails, without saying that it is one."""
-    _, letter = await invited(office)
+    _, letter = await invited(office.site)
     for number in range(A_DAY + 2):
         await office.replies(letter, f"I am away. Ticket {number}.")
     mark = f"In-Reply-To: {letter['Message-ID']}\n".encode()
@@ -343,7 +345,7 @@ async def test_with_a_real_program(office: PostOffice, program: str, tmp_path: P
     """The e-mail programs of two people, who answer as they usually do."""
     if shutil.which(program) is None:
         pytest.skip(f"{program} is not installed")
-    ana, letter = await invited(office)
+    ana, letter = await invited(office.site)
     port, mark = office.site.letters.port, str(letter["Message-ID"])
     if program == "swaks":
         words = [

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 
 from tests.adapters.web.site import Site, link_in, text_of
-from tests.adapters.web.test_door import founded, joins
+from tests.adapters.web.test_door import founded, joins, with_amina
 from tests.stories.assembly import CIVIL, GOVERNMENT, seated
 from tests.stories.test_reports import says
 
@@ -111,8 +111,7 @@ async def test_a_facilitator_without_a_chat_follows_up_and_reports(site: Site) -
 
 
 async def test_the_first_weekly_mail_of_a_year_leads_to_the_last_one(site: Site) -> None:
-    await founded(site)
-    await joins(site, site.visitor())
+    await with_amina(site)
     await says(site.world.person("ana"), "/group set public:no")
     await site.world.passes(days=50)
     (letter,) = (each for each in site.letters.take() if "Read 2026" in text_of(each))
