@@ -133,7 +133,6 @@ def _load() -> None:
         asyncio.run(demo.show(build, clock, lambda shown: None, pauses=False, bold=False))
     of_languages()
     gc.enable()
-    gc.collect()
     gc.freeze()
 
 
