@@ -340,7 +340,7 @@ gc.disable()  # As tests/conftest.py does, until all is loaded.
 import pytest
 from storage.migrations.__main__ import main
 main("Notes")
-plugins = "--disable-plugin-autoload -p asyncio -p timeout -p no:cacheprovider"
+plugins = "--disable-plugin-autoload -p pytest_asyncio.plugin -p pytest_timeout -p no:cacheprovider"
 sys.exit(pytest.main(["-q", *plugins.split(), *sys.argv[1:]]))
 """
 _AFTER_THE_RECIPE = (
