@@ -1,48 +1,47 @@
 """A bot that is killed again and again while it works, and what became of all that it accepted.
 
-    python -m tests.storage.crash URL FOLDER INSTANCES SECONDS…
+After each pause one of the instances is killed, and another one starts on the same database. Each is a fork of
+this process, which has loaded all that it needs. They work as fast as they can.
 
-After each number of seconds the oldest of the instances is killed, and another one starts on the same database. They
-work as fast as they can. In `FOLDER/accepted` stands each request whose answer was given (what was asked, its
-id, the answer), in `FOLDER/posted` each message that reached the platform (its mark and its text).
+In `FOLDER/accepted` stands each request whose answer was given (what was asked, its id, the answer), in
+`FOLDER/posted` each message that reached the platform (its mark and its text).
 """
 
 from __future__ import annotations
 
 import asyncio
-import gc
 import os
 import signal
-import subprocess
-import sys
-import time
 from collections import Counter, deque
+from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 from importlib import import_module
 from itertools import count
+from multiprocessing.process import BaseProcess
 from pathlib import Path
 
 from bot.addresses import AccountRef, ChannelRef, MessageRef
 from bot.boundary import Door, PlatformFacts, Reply, Request, View
+from bot.jobs import heartbeat
 from bot.record import chain
 from bot.system import SystemClock, VirtualClock
 from bot.text.plain import plain, plain_reply
 from storage import outbox, record
-from storage.database import Database
 from storage.session import Session
 from tests.bench.measure import Tally
 from tests.engine import tea
+from tests.storage.forks import forked
+from tests.world import PATIENCE
 
-ANA = AccountRef("console", "local", "ana")
 AT_ONCE = 24
-"""Requests in flight."""
+"""Requests in flight. Each is of another person: those of one person take turns."""
 ENOUGH = 500
 """Lines of what was accepted: that nothing is lost of a hundred proves little."""
-LONGER = (1.0, 1.5, 2.0, 3.0, 4.0, 8.0, 16.0, 32.0, 64.0)
+GLANCE = 0.01
+"""Seconds between two looks at how many there are."""
 GROUP = 1
 """The only one."""
-_ROOT = Path(__file__).parent.parent.parent
 
 
 @dataclass(slots=True)
@@ -84,12 +83,19 @@ def lines(path: Path) -> list[list[str]]:
     return [line.split("\t") for line in path.read_text().splitlines()] if path.exists() else []
 
 
-def request(line: str, key: str) -> Request:
-    return Request(key, ANA, tea.channel(), Door.LINE, line=line, known=PlatformFacts(name="ana"))
+def request(line: str, key: str, name: str = "ana") -> Request:
+    who = AccountRef("console", "local", name)
+    return Request(key, who, tea.channel(), Door.LINE, line=line, known=PlatformFacts(name=name))
+
+
+def take_cup(key: str) -> Request:
+    """The key begins with the name of who asks."""
+    return request("/tea cup", key, key.partition("-")[0])
 
 
 async def live(url: str, folder: Path, life: int) -> None:
     """Takes cups for ever, and promises that a kettle will whistle for each third of them."""
+    heartbeat.FIRST_BEAT = 0.0  # Else most lives would be over before their scheduler starts.
     clock = SystemClock()
     room = tea.build(url, {"console": Wall(folder / "posted")}, clock)
     await room.start()
@@ -101,8 +107,8 @@ async def live(url: str, folder: Path, life: int) -> None:
 
     async def works(who: int) -> None:
         for number in count():
-            key = f"{life}-{who}-{number}"
-            answer = await room.engine.handle(request("/tea cup", key))
+            key = f"guest{who}-{life}-{number}"
+            answer = await room.engine.handle(take_cup(key))
             assert isinstance(answer, Reply), answer
             text = plain_reply(answer, answer.reader, buttons=False)
             if not answer.accepted:
@@ -118,66 +124,55 @@ async def live(url: str, folder: Path, life: int) -> None:
     await asyncio.gather(*(works(who) for who in range(AT_ONCE)))
 
 
-def born(url: str, folder: Path, life: int) -> int:
-    """Another instance; returns its process."""
-    if child := os.fork():
-        return child
+async def kill_again_and_again(url: str, folder: Path, instances: int, pauses: Sequence[float]) -> None:
+    """Each third life is killed while it starts. For the others the pause begins when their share of ENOUGH is done:
+    on a busy machine they would be over before they have begun."""
+    lives, living = count(), deque[BaseProcess]()
     try:
-        asyncio.run(live(url, folder, life))
+        for number, seconds in enumerate(pauses, 1):
+            while len(living) < instances:
+                living.append(forked(live, url, folder, next(lives)))
+            is_starting = number % 3 == 2
+            share = 0 if is_starting else ENOUGH * number / len(pauses)
+            for _ in range(round(PATIENCE / GLANCE)):
+                if len(lines(folder / "accepted")) >= share or not all(each.is_alive() for each in living):
+                    break
+                await asyncio.sleep(GLANCE)
+            await asyncio.sleep(seconds)
+            kill(living.pop() if is_starting else living.popleft(), folder)
     finally:
-        os._exit(1)
+        for child in living:
+            kill(child, folder)
 
 
-def main(url: str, folder: Path, instances: int, pauses: list[float]) -> None:
-    """On a busy machine short lives end before they have begun: then longer ones follow."""
-    Database.folder = folder
-    for module in ("apscheduler.schedulers.asyncio", "psycopg", "sqlalchemy.dialects.postgresql"):
-        import_module(module)  # Once for all lives.
-    gc.freeze()
-    lives, living = count(), deque[int]()
-    for number, seconds in enumerate((*pauses, *LONGER)):
-        if number >= len(pauses) and len(lines(folder / "accepted")) > ENOUGH:
-            break
-        while len(living) < instances:
-            living.append(born(url, folder, next(lives)))
-        time.sleep(seconds)
-        kill(living.popleft(), folder)
-    for child in living:
-        kill(child, folder)
-
-
-def kill(child: int, folder: Path) -> None:
-    os.kill(child, signal.SIGKILL)
-    _, status = os.waitpid(child, 0)
-    if not os.WIFSIGNALED(status):
-        append(folder / "trouble", f"process {child}", f"ended by itself: {status}")
+def kill(child: BaseProcess, folder: Path) -> None:
+    child.kill()
+    child.join()
+    if child.exitcode != -signal.SIGKILL:
+        append(folder / "trouble", f"process {child.pid}", f"ended by itself: {child.exitcode}")
 
 
 # What became of it
 
 
-async def survived(url: str, folder: Path, pauses: list[float], instances: int = 1) -> Tally:
+async def survived(url: str, folder: Path, pauses: Sequence[float], instances: int = 1) -> Tally:
     """Kills it after each of the pauses. A last one takes up what the dead left undone, when all their leases are
     over."""
     wall = Wall(folder / "posted")
+    # All that the lives do is done here once. Else each of them would load modules and compile statements.
+    import_module("apscheduler.schedulers.asyncio")
     room = tea.build(url, {"console": wall}, SystemClock())
-    await room.engine.handle(request("/tea house Ceylon", "house"))
+    await room.start()
+    for line in ("/tea house Ceylon", "/tea cup"):
+        await room.engine.handle(request(line, line))
+    seats = (request("/tea sit member", f"seat {who}", f"guest{who}") for who in range(AT_ONCE))
+    await asyncio.gather(*map(room.engine.handle, seats))
+    await room.store.write(lambda tx: outbox.add_timer(tx, "tea whistle", f"cup{GROUP}x1", room.clock.now()))
+    await room.heartbeat.tick()
     await room.close()
-    program = [
-        sys.executable,
-        "-m",
-        "tests.storage.crash",
-        url,
-        str(folder),
-        str(instances),
-        *map(str, pauses),
-    ]
-    patience = 120 + 2 * sum((*pauses, *LONGER))
-    ended = await asyncio.to_thread(
-        subprocess.run, program, cwd=_ROOT, timeout=patience, check=False, capture_output=True, text=True
-    )
-    assert ended.returncode == 0, ended.stderr
-    assert lines(folder / "trouble") == [], ended.stderr
+
+    await kill_again_and_again(url, folder, instances, pauses)
+    assert lines(folder / "trouble") == []
     clock = VirtualClock(SystemClock().now() + 2 * outbox.LEASE)
     room = tea.build(url, {"console": wall}, clock)
     try:
@@ -207,7 +202,7 @@ async def _tally(room: tea.TeaRoom, folder: Path) -> Tally:
     lost = (set(cups.values()) - set(recorded)) | (kettles - set(whistled)) | silent
     # Asked again, they are answered alike and nothing more is done.
     for key, text in list(cups.items())[:: max(1, len(cups) // 20)]:
-        again = await room.engine.handle(request("/tea cup", key))
+        again = await room.engine.handle(take_cup(key))
         assert isinstance(again, Reply)
         assert text in plain_reply(again, again.reader, buttons=False)
     assert await room.store.read(lambda tx: tea.cups(tx, GROUP)) == len(recorded)
@@ -218,7 +213,3 @@ async def _tally(room: tea.TeaRoom, folder: Path) -> Tally:
         assert connection.execute("PRAGMA foreign_key_check").fetchall() == []
         connection.close()
     return Tally(len(accepted), len(lost), sum(times - 1 for each in twice for times in each.values()))
-
-
-if __name__ == "__main__":
-    main(sys.argv[1], Path(sys.argv[2]), int(sys.argv[3]), [float(seconds) for seconds in sys.argv[4:]])
