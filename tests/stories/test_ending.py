@@ -6,10 +6,21 @@ from datetime import timedelta
 
 import pytest
 
+from tests.snapshot import played_once
 from tests.stories.assembly import entries, facts, four
-from tests.world import World
+from tests.world import Actor, World
 
 KEPT = timedelta(hours=1)
+
+
+@played_once
+async def with_poll_and_action(world: World) -> Actor:
+    ana, ben, *_ = await four(world)
+    await ana.says('/poll "Adopt?" "in 5 days"')
+    for actor in (ana, ben):
+        await actor.says("/vote P-1 yes")
+    await ana.says('/action "Write the report"')
+    return ana
 
 
 @pytest.mark.parametrize(
@@ -51,11 +62,7 @@ KEPT = timedelta(hours=1)
 async def test_words_that_may_mean_something_else_are_asked_about(
     world: World, line: str, asked: str
 ) -> None:
-    ana, ben, *_ = await four(world)
-    await ana.says('/poll "Adopt?" "in 5 days"')
-    for actor in (ana, ben):
-        await actor.says("/vote P-1 yes")
-    await ana.says('/action "Write the report"')
+    ana = await with_poll_and_action(world)
     before = await entries(world)
     assert (await ana.says(line)).text == asked
     assert await entries(world) == before
