@@ -41,7 +41,6 @@ _OPTIONS = (
     "--no-startup-window", "--disable-background-networking", "--disable-component-update", "--disable-extensions",
     "--disable-component-extensions-with-background-pages", "--disable-default-apps", "--disable-sync",
     "--disable-field-trial-config", "--disable-breakpad", "--disable-software-rasterizer",
-    "--disable-threaded-compositing",  # Handing each frame to another thread is a quarter of the work.
     "--js-flags=--max-opt=1",  # No script runs long enough to gain from being optimised.
     f"--disable-features={','.join(_UNUSED)}",
 )  # fmt: skip

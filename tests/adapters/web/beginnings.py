@@ -10,7 +10,7 @@ from collections.abc import Awaitable, Callable, Hashable
 from dataclasses import fields, is_dataclass, replace
 from email.message import EmailMessage
 from functools import wraps
-from typing import Any, Concatenate, ParamSpec, TypeVar
+from typing import Any, Concatenate, ParamSpec, TypeVar, cast
 
 from yarl import URL
 
@@ -40,8 +40,7 @@ def played_once(set_up: SetUp[P, R]) -> SetUp[P, R]:
         snapshot, came, result = played[key]
         snapshot.restore(site.world)
         letters.interaction = [*came]
-        result = _for_site(site, result)
-        return result
+        return cast(R, _for_site(site, result))
 
     return begin
 
@@ -64,9 +63,8 @@ def _for_site(site: Site, result: Any) -> Any:
         case dict():
             return {key: _for_site(site, each) for key, each in result.items()}
         case _ if is_dataclass(result) and not isinstance(result, type):
-            return replace(
-                result, **_for_site(site, {each.name: getattr(result, each.name) for each in fields(result)})
-            )
+            values = {each.name: getattr(result, each.name) for each in fields(result)}
+            return replace(result, **_for_site(site, values))
         case _:
             assert result is None or isinstance(result, str | EmailMessage), (
                 "It would be shared by all tests."
