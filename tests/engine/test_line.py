@@ -2,18 +2,21 @@
 
 from __future__ import annotations
 
+from string import ascii_lowercase
+
 import pytest
 from hypothesis import example, given
 from hypothesis import strategies as st
 
 from bot.parse.lists import read_list
 from bot.parse.tokenizer import MOST, Unclosed, Word, join_list, quote, split_list, split_words
+from tests.tables import each_row
 
 anything = st.text(st.characters(exclude_categories=("Cc", "Cs")), max_size=60)
 """Any text without control characters: curly quotes, colons, bars, backslashes and blanks included."""
 tricky = st.text(st.sampled_from("\"“”„«»'\\:|, abπ\N{NO-BREAK SPACE}\N{LINE SEPARATOR}é=/@#-"), max_size=20)
 written = anything | tricky
-name = st.from_regex(r"[a-z_]{1,12}", fullmatch=True)
+name = st.text(ascii_lowercase + "_", min_size=1, max_size=12)
 
 
 def values(line: str) -> list[str]:
@@ -136,7 +139,7 @@ def test_lists_are_separated_by_bars_or_lines_or_commas(value: str, expected: tu
     assert split_list(value) == expected
 
 
-@pytest.mark.parametrize(
+@each_row(
     ("typed", "items"),
     [
         ("Red, Green and Blue", ["Red", "Green", "Blue"]),
