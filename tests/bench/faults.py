@@ -32,13 +32,11 @@ from tests.bench import outages, restores
 from tests.bench.measure import NOTHING, Tally
 from tests.engine import tea
 from tests.engine.gateway import Faulty
-from tests.storage.crash import GROUP, request, survived
+from tests.storage.crash import GROUP, LONGEST, SHORTEST, request, survived
 from tests.storage.wire import Wire
 from tests.world import START
 
 KILLS, RESTORES, LEAPS = 100, 40, 50
-SHORTEST, LONGEST = 0.05, 0.6
-"""Seconds between two kills."""
 LENGTHS = {
     "5 minutes": (timedelta(minutes=5), 12),
     "2 hours": (timedelta(hours=2), 8),
@@ -58,8 +56,7 @@ def _between(least: float, most: float) -> float:
 async def kills(url: str, times: int, instances: int = 1) -> Tally:
     """At random moments, under load."""
     with TemporaryDirectory(prefix="convenor-") as folder:
-        # PostgreSQL is slow to let somebody in.
-        pauses = [_between(SHORTEST, LONGEST) * (1 if instances == 1 else 4) for _ in range(times)]
+        pauses = [_between(SHORTEST, LONGEST) for _ in range(times)]
         return await survived(url, Path(folder), pauses, instances)
 
 

@@ -36,8 +36,10 @@ from tests.world import PATIENCE
 
 AT_ONCE = 24
 """Requests in flight. Each is of another person: those of one person take turns."""
-ENOUGH = 500
-"""Lines of what was accepted: that nothing is lost of a hundred proves little."""
+SHARE = 84
+"""Lines of what was accepted, before each kill under load."""
+SHORTEST, LONGEST = 0.0, 0.05
+"""Seconds of a pause: as long as a start takes, or several commits and posts."""
 GLANCE = 0.01
 """Seconds between two looks at how many there are."""
 GROUP = 1
@@ -125,7 +127,7 @@ async def live(url: str, folder: Path, life: int) -> None:
 
 
 async def kill_again_and_again(url: str, folder: Path, instances: int, pauses: Sequence[float]) -> None:
-    """Each third life is killed while it starts. For the others the pause begins when their share of ENOUGH is done:
+    """Each third life is killed while it starts. For the others the pause begins when their SHARE is done:
     on a busy machine they would be over before they have begun."""
     lives, living = count(), deque[BaseProcess]()
     try:
@@ -133,7 +135,7 @@ async def kill_again_and_again(url: str, folder: Path, instances: int, pauses: S
             while len(living) < instances:
                 living.append(forked(live, url, folder, next(lives)))
             is_starting = number % 3 == 2
-            share = 0 if is_starting else ENOUGH * number / len(pauses)
+            share = 0 if is_starting else len(lines(folder / "accepted")) + SHARE
             for _ in range(round(PATIENCE / GLANCE)):
                 if len(lines(folder / "accepted")) >= share or not all(each.is_alive() for each in living):
                     break

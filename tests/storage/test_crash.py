@@ -5,11 +5,11 @@ from __future__ import annotations
 from hashlib import sha256
 from pathlib import Path
 
-from tests.storage.crash import ENOUGH, survived
+from tests.storage.crash import LONGEST, SHORTEST, survived
 
 LIVES = 9
-SHORTEST, LONGEST = 0.0, 0.05
-"""Seconds: as long as a start takes, or several commits and posts."""
+ENOUGH = 500
+"""Lines of what was accepted: that nothing is lost of a hundred proves little."""
 
 
 def instants(url: str) -> list[float]:

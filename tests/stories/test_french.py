@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import logging
 import re
 from collections.abc import Iterable
 
@@ -37,7 +38,11 @@ def english() -> set[str]:
 
 
 async def test_nobody_reads_an_english_word_in_a_month(
-    world: World, english: set[str], lane: str, tmp_path_factory: pytest.TempPathFactory
+    world: World,
+    english: set[str],
+    lane: str,
+    tmp_path_factory: pytest.TempPathFactory,
+    caplog: pytest.LogCaptureFixture,
 ) -> None:
     assert len(english) > 300
     found: dict[str, set[str]] = {}
@@ -55,3 +60,5 @@ async def test_nobody_reads_an_english_word_in_a_month(
         if wrong := words((NOT_SAID.sub(" ", await page(world, address, "fr")),)) & english:
             found[address] = wrong
     assert found == {}
+    faults = [each.getMessage() for each in caplog.records if each.levelno >= logging.ERROR]
+    assert not faults, "a fault is answered in French, too"
