@@ -10,7 +10,7 @@ from bot.boundary import Door, Form
 from storage import record
 from storage.polls.progress import UPDATED
 from tests.snapshot import played_once
-from tests.stories.assembly import CIVIL, GOVERNMENT, PRIVATE, seated
+from tests.stories.assembly import CIVIL, GOVERNMENT, PRIVATE, in_a_row, seated
 from tests.stories.deciding import GNSO, declared
 from tests.world import Actor, World, text_of
 
@@ -23,9 +23,8 @@ async def adopted(world: World, numbers: range | tuple[int, ...] = THIRTY, but: 
     ana, *others = everybody = await seated(world, ana=GOVERNMENT, ben=PRIVATE, cleo=CIVIL)
     parts = " | ".join(f"{number}. Recommendation {number}" for number in numbers)
     assert (await ana.says(f'/poll "Adopt the review" parts:"{parts}" closes:"in 4 days"')).ok
-    for each in everybody:
-        assert (await each.says("/vote P-1 yes")).ok
-        assert not but or (await each.says(f"/vote P-1.{but} no")).ok
+    lines = ("/vote P-1 yes", f"/vote P-1.{but} no") if but else ("/vote P-1 yes",)
+    await in_a_row(world, ((each, line) for each in everybody for line in lines))
     await world.passes(days=4)
     return [ana, *others]
 
