@@ -42,7 +42,8 @@ async def in_a_row(world: World, lines: Iterable[tuple[Actor, str]]) -> None:
 
 
 async def days_later(world: World, days: int) -> Heard:
-    """What is due by then happens at once. For results: the reminders of the days between are not written."""
+    """What is due by then happens at once. For results: the reminders of the days between are not written.
+    To the bot it looks like an outage. After one, nothing that a meeting agreed on is declared by itself."""
     world.stage.clock.move(timedelta(days=days))
     return await world.passes(seconds=0)
 

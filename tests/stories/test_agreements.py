@@ -8,7 +8,7 @@ from datetime import timedelta
 import pytest
 
 from tests.snapshot import played_once
-from tests.stories.assembly import CIVIL, GOVERNMENT, PRIVATE, days_later, seated
+from tests.stories.assembly import CIVIL, GOVERNMENT, PRIVATE, seated
 from tests.stories.deciding import GNSO, IETF, W3C
 from tests.world import Actor, World
 
@@ -71,7 +71,7 @@ async def test_it_is_declared_in_the_word_of_the_rules_and_says_so(
 async def test_else_a_person_declares_it(world: World, lines: list[str]) -> None:
     ana, *_ = await meeting(world)
     await play(world, *lines)
-    await days_later(world, 8)
+    await world.passes(days=8)
     assert "declares the outcome by" in (await ana.says("/poll show P-1")).text
 
 
