@@ -20,7 +20,7 @@ from typing import Final
 
 from bot.commands import Choice, Flag, Lines, Many, Person, Record
 from bot.frozen import frozen
-from bot.moments.checks import is_misspelt_date, is_time
+from bot.moments.checks import are_answers, is_misspelt_date, is_time
 from bot.parse.corrections import (
     belongs_nowhere,
     misnamed,
@@ -475,8 +475,8 @@ class _Line:
         given[param.name] = ""  # It is no place for other words.
         quoted = [place for place, word in enumerate(loose) if is_text(word)]
         texts = [place for place in quoted if not placer.for_time(loose[place].text)]
-        if quoted and not texts and (len(quoted) > 1 or len(loose) == 1):
-            texts = quoted  # `"friday" "monday"`
+        if quoted and not texts and (len(quoted) > 1 or len(loose) == 1 or are_answers(loose[quoted[0]].text)):
+            texts = quoted  # `"friday" "monday"`, `friday "Monday or Tuesday"`
         if not quoted and placer.is_no_text(loose, param) and placer.try_place(loose):
             del given[param.name]  # `action @ben`: what to do is asked for.
             return ()

@@ -17,6 +17,7 @@ from bot.moments.checks import (
     OF,
     REPEATS,
     SINCE,
+    are_answers,
     either,
     is_date,
     is_hour,
@@ -130,19 +131,17 @@ class WordPlacer:
         """The parameter for a date, or for what says how often."""
         if phrase.casefold() in _VAGUE:
             return self.only(takes_date)  # It is told there that `asap` is no date.
+        if self._are_answers(phrase):
+            return None
         once, often = self._for_date(phrase.partition(" ")[0].casefold()), self.only(takes_rhythm)
         if often is not None and is_rhythm(phrase):
             return often
-        if once is None or not is_value(once, phrase) or self._are_answers(phrase):
+        if once is None or not is_value(once, phrase):
             return None
         return once if once.required or not self._for_choice(phrase) else None  # `90 minutes` is a length.
 
     def _are_answers(self, phrase: str) -> bool:
-        """`monday or tuesday` are, where a list is free. `by monday or tuesday` is one date, which is asked about."""
-        return (
-            bool(self.free(takes_list) and either(phrase))
-            and phrase.split(maxsplit=1)[0].casefold() not in BOUNDS
-        )
+        return bool(self.free(takes_list)) and are_answers(phrase)
 
     def _is_one_time(self, phrase: str) -> bool:
         return is_time(phrase) and not self._are_answers(phrase)

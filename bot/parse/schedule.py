@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import replace
 from datetime import datetime, timedelta
@@ -54,8 +55,8 @@ class Schedule:
 def moment_in(typed: str, reader: Reader, now: datetime, purpose: Purpose) -> datetime:
     """Raises BadValue, whose cause is what the grammar raised."""
     try:
-        if len(readings := _of_either(typed, reader, now, purpose)) > 1:
-            raise Ambiguous(typed, readings)
+        if both := either(typed):
+            raise Ambiguous(typed, tuple(one for each in both for one in _readings(each, reader, now, purpose)))
         return _moment(typed, reader, now, purpose)
     except Ambiguous as ambiguous:
         raise BadValue(*which_moment(ambiguous, reader)) from ambiguous
@@ -69,17 +70,14 @@ def moment_in(typed: str, reader: Reader, now: datetime, purpose: Purpose) -> da
         raise BadValue(text) from unread
 
 
-def _of_either(
-    typed: str, reader: Reader, now: datetime, purpose: Purpose
-) -> tuple[tuple[str, Reading], ...]:
-    """All that `monday or tuesday` may mean, each with its spelling."""
-    found: list[tuple[str, Reading]] = []
-    for each in either(typed):
-        try:
-            found.append((each, Reading(_moment(each, reader, now, purpose), reader.zone)))
-        except Ambiguous as ambiguous:
-            found += ambiguous.readings
-    return tuple(found)
+def _readings(typed: str, reader: Reader, now: datetime, purpose: Purpose) -> Sequence[tuple[str, Reading]]:
+    """All that a phrase may mean, each with its spelling. Raises BadValue."""
+    try:
+        return [(typed, Reading(moment_in(typed, reader, now, purpose), reader.zone))]
+    except BadValue as bad:
+        if not isinstance(bad.__cause__, Ambiguous):
+            raise
+        return bad.__cause__.readings
 
 
 def which_moment(ambiguous: Ambiguous, reader: Reader) -> tuple[Text, tuple[tuple[Words, str], ...]]:
@@ -120,11 +118,13 @@ def with_present(call: Call[T], kind: Moment, typed: str, thing: object) -> str:
     first, *others = meanings = move.meanings(typed)
     if not others:
         return first
-    labels: list[Words] = []
+    answers: list[tuple[Words, str]] = []
     for period in filter(None, map(read_period, meanings)):
-        starts, n = At(moment_in(period.start, call.reader, call.at, kind.purpose)), period.minutes
-        labels.append(Text("{starts}, {n} minutes", starts=starts, n=n) if n else Text("{at}", at=starts))
-    raise BadValue(Text("Which one do you mean?"), tuple(zip(labels, meanings, strict=False)))
+        for start, reading in _readings(period.start, call.reader, call.at, kind.purpose):
+            starts, n = At(reading.at), period.minutes
+            label = Text("{starts}, {n} minutes", starts=starts, n=n) if n else Text("{at}", at=starts)
+            answers.append((label, str(Period(start, n))))
+    raise BadValue(Text("Which one do you mean?"), tuple(answers))
 
 
 def read_schedules(call: Call[T], kind: Moment, typed: str, thing: object) -> Schedule | tuple[Schedule, ...]:

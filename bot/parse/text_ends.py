@@ -242,15 +242,16 @@ class TextTrimmer(WordPlacer):
             param = self.for_time_behind(phrase)
             if param is None:
                 continue
-            if is_rhythm(phrase_of(words[start - 1 :])) or words[start - 1].text.casefold() in _OR:
+            joint = words[start - 1].text
+            if is_rhythm(phrase_of(words[start - 1 :])) or (joint.islower() and joint in _OR):
                 return 0  # Nobody does an action `every friday`, and no text ends with "or".
-            if OF.has_any((words[start].text.casefold(), words[start - 1].text.casefold())):
+            if OF.has_any((words[start].text.casefold(), joint.casefold())):
                 if is_clear(phrase):
                     return 0
                 continue  # `the meeting of monday tomorrow`
             plain = param.required or is_task or phrase.partition(" ")[0].casefold() in BOUNDS
-            self.unsure |= not plain and words[start - 1].text[-1:] not in "?.!,"
-            before = words[start - 2 if words[start - 1].text.casefold() in UNTIL else start - 1].text
+            self.unsure |= not plain and joint[-1:] not in "?.!,"
+            before = words[start - 2].text if joint.casefold() in UNTIL else joint
             is_range = before[:1].isdecimal() and is_date(before)
             self.unsure |= is_range  # `friday from 9:00 to 10:00`
             self.given[param.name] = phrase

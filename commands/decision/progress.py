@@ -141,8 +141,12 @@ def status(call: Call[Session], command: Status) -> Reply:
     states = _states_by_part(command.decision, history, before, said)
     is_fresh = before.updated_at is not None and call.at - before.updated_at < DAY
     if states and (is_fresh or not before.is_open):  # Later, "still under way" is news.
-        said_before = {n: (part.state, part.note, part.may_be_done) for n, part in before.parts.items()}
-        must_differ(said_before, said_before | {n: (state, note, False) for n, state in states.items()})
+        said_before = {
+            n: (part.state, part.note)
+            for n, part in before.parts.items()
+            if not (part.may_be_done or (part.actions and part.state is Work.UNDER_WAY))  # Actions say so.
+        }
+        must_differ(said_before, said_before | {n: (state, note) for n, state in states.items()})
     seq = _write(call, whole, states, note)
     was = {number: before.parts[number].state for number in states}
     undo = undo_step(call, Status, decision=whole.key, seq=seq, was=was) if states else ()

@@ -199,12 +199,12 @@ def stand(call: Call[Session], command: Stand) -> Reply:
         raise Refusal(text, buttons=(views.details_button(poll),))
     everybody = elections.candidates(tx, election.id)
     mine = own(call, everybody)
-    must_differ(mine and (mine.stage, mine.statement), (Stage.STANDS, command.statement))
+    statement = command.statement
+    values = {"stage": Stage.STANDS.value, "statement": statement, **description(seat, election)}
+    must_differ(mine and {name: getattr(mine, name) for name in values}, values)
     _must_have_room(everybody, mine)
     spent, _ = tx.done(poll.group_id, call.seat, ("election.stood",), today(call), call.at)
     must_have_left(call, STOOD, spent=spent)
-    statement = command.statement
-    values = {"stage": Stage.STANDS.value, "statement": statement, **description(seat, election)}
     if mine is None:
         elections.add_candidate(tx, election, seat.number, call.at, **values)
     else:

@@ -36,6 +36,7 @@ __all__ = [
     "cast_objection",
     "counts_as_no",
     "guests",
+    "has_objected",
     "is_current",
     "own_answers",
     "part_label",
@@ -73,6 +74,11 @@ def answer_words(poll: Poll, choice: str) -> Words:
 def can_object(poll: Poll) -> bool:
     """Whether people vote by objecting: then an objection is also the vote."""
     return OBJECT in Method(poll.method).traits.answers
+
+
+def has_objected(poll: Poll) -> bool:
+    """Whether the caller has voted so themselves, on the question as it is now."""
+    return poll.voted and poll.place is not None and poll.place.choice == OBJECT and not poll.place.entered_by
 
 
 def counts_as_no(poll: Poll) -> bool:

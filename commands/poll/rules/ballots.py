@@ -243,6 +243,6 @@ _BEGIN_PHRASES: Final = one_of("no, for, against, sure, ok, okay, agreement, sup
 """Answers that mean something else in "no problem", "for now" and "sure not"."""
 _REASONS: Final = (
     r"(?:[-:(]|(?:{because}|since|as|{but}|{if}|it|{it is}|it's|{this}|that|the|{we}|we're|{i}|i'm|they|there|{too}"
-    r"|so|only|until|unless|{not yet}|{please}|{thanks}|{sorry})\b)"
+    r"|so|only|until|unless|{not yet}|{please}|{thanks}|(?!oops){sorry})\b)"
 )
 """How a reason begins."""
