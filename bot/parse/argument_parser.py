@@ -475,7 +475,8 @@ class _Line:
         given[param.name] = ""  # It is no place for other words.
         quoted = [place for place, word in enumerate(loose) if is_text(word)]
         texts = [place for place in quoted if not placer.for_time(loose[place].text)]
-        if quoted and not texts and (len(quoted) > 1 or len(loose) == 1 or are_answers(loose[quoted[0]].text)):
+        is_alone = len(quoted) > 1 or len(loose) == 1
+        if quoted and not texts and (is_alone or are_answers(loose[quoted[0]].text)):
             texts = quoted  # `"friday" "monday"`, `friday "Monday or Tuesday"`
         if not quoted and placer.is_no_text(loose, param) and placer.try_place(loose):
             del given[param.name]  # `action @ben`: what to do is asked for.
@@ -532,13 +533,11 @@ class _Line:
     def _left_over(self) -> list[Fault]:
         """What is told about these words, if no place is found for them after all."""
         left = self._left
-        if left and self._placer.add_time(left):
+        if not left or self._placer.add_time(left):
             return []
         # With other faults or unknown names, nobody can say how the line should read.
         if self._faults or any(word.name for word in left):
-            return [Fault("", belongs_nowhere(word, self._spec)) for word in left[:1]]
-        if not left:
-            return []
+            return [Fault("", belongs_nowhere(left[0], self._spec))]
         if date := self._placer.for_misspelt_date(joined(left)):
             self._given[date.name] = joined(left)
             return []

@@ -6,7 +6,7 @@ from collections.abc import Callable, Container, Mapping, Sequence
 from itertools import pairwise, takewhile
 from typing import Final
 
-from bot.commands import Choice, Line, Lines, Many
+from bot.commands import Choice, Line, Lines, Many, Person
 from bot.frozen import frozen
 from bot.moments.checks import REPEATS, is_date
 from bot.parse.spec import GROUP, SURE, Param, Spec
@@ -117,12 +117,13 @@ def shorter_value(
     return unfit
 
 
-def one_by_one(
-    typed: str, param: Param, spec: Spec, given: Mapping[str, str], *, several: bool
-) -> Text | None:
-    """About several people where one is asked for: `@ben, @cem`. None for anything else."""
-    people = [each.strip() for each in typed.split(",")]
-    if several or len(people) < 2 or not all(each.startswith(("@", "<@")) for each in people if each):
+def one_by_one(spec: Spec, given: Mapping[str, str]) -> Fault | None:
+    """About several people where one is asked for: `@ben, @cem`. That explains all other faults. None for anything
+    else."""
+    for_one = (each for each in spec.params if isinstance(each.kind, Person) and not each.kind.several)
+    param = next((each for each in for_one if "," in given.get(each.name, "")), None)
+    people = [each.strip() for each in given[param.name].split(",")] if param else []
+    if param is None or not all(each.startswith(("@", "<@")) for each in people if each):
         return None
     rest = {
         name: " ".join(word for word in value.split() if not word.startswith(("@", "<@")))
@@ -130,9 +131,10 @@ def one_by_one(
         if name != param.name
     }
     line = Code(as_line(spec, {**rest, param.name: people[0]}))
-    return Text(
+    text = Text(
         "These are several people. Write {line} for the first and the same for each of the others.", line=line
     )
+    return Fault(param.name, text)
 
 
 def as_line(spec: Spec, given: Mapping[str, str]) -> str:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping, Sequence
-from functools import cache
 from typing import Final
 
 from bot.commands import Choice, Moment
@@ -12,7 +11,7 @@ from bot.frozen import frozen
 from bot.moments.checks import ABOUT, UNTIL, is_date, is_length, is_rhythm, is_time
 from bot.parse.spec import Param, Spec
 from bot.parse.tokenizer import Word
-from bot.parse.word_kinds import LONGEST_DATE, joined, longest_time, phrase_of, takes_rhythm
+from bot.parse.word_kinds import LONGEST_DATE, joined, longest_time, phrase_of, takes_date, takes_rhythm
 from bot.refusals import Fault
 from bot.text import Text, verbatim
 from bot.text.vocabulary import one_of, pattern
@@ -33,20 +32,10 @@ _TORN: Final = one_of("is are was will about of that the not")
 """No text ends with them, so the date behind them belongs to it: `the call is tomorrow`."""
 
 
-@cache
-def _spans(spec: Spec) -> Sequence[tuple[str, str]]:
-    """The names of the parameters for a beginning and its end, where these are moments and no whole days."""
-    moments = [param for param in spec.params if isinstance(param.kind, Moment) and not spec.days]
-    return [
-        (param.kind.after, param.name)
-        for param in moments
-        if isinstance(param.kind, Moment) and param.kind.after
-    ]
-
-
 def with_end(spec: Spec, given: dict[str, str]) -> dict[str, str]:
     """`open for 3 days` and `open until friday` say when a poll ends, `from monday for 3 days` also when it begins."""
-    for first, last in _spans(spec):
+    for param in () if spec.days else spec.params_that(takes_date):  # `date_ranges` reads whole days.
+        first, last = param.kind.after if isinstance(param.kind, Moment) else "", param.name
         typed = given.get(first, "")
         if not typed or last in given:
             continue
@@ -56,12 +45,6 @@ def with_end(spec: Spec, given: dict[str, str]) -> dict[str, str]:
         if both and is_date(both[1]) and is_length(both[2]):
             return {**given, first: both[1], last: both[2]}
     return given
-
-
-@cache
-def _reminds(spec: Spec) -> Param | None:
-    """The parameter for a date or a rhythm, where a text without quotes stands beside it."""
-    return next((param for param in spec.params if param.required and takes_rhythm(param)), None)
 
 
 @frozen
@@ -75,8 +58,9 @@ class DatedText:
 
 def dated_text(spec: Spec, words: Sequence[Word], given: Mapping[str, str]) -> DatedText | None:
     """What `remind me …` shall tell, and when. None for all other lines."""
-    when, text = _reminds(spec), given.get("text", "")
-    if when is None or not text or any(word.quoted or word.name for word in words):
+    text = given.get("text", "")
+    when = next((each for each in spec.params_that(takes_rhythm) if each.required), None) if text else None
+    if when is None or any(word.quoted or word.name for word in words):
         return None
     about, _, rest = text.partition(" ")
     if rest and about.casefold() in ABOUT:
@@ -114,7 +98,7 @@ def _apart(words: Sequence[str]) -> tuple[str, list[str]]:
         found.append(phrase_of(run[first : first + length]))
         run = run[first + length :]
         run = run[1:] if run and run[0].text.casefold() in _TO_DO else run
-    while end := next((start for start in _last_places(run) if _is_end(phrase_of(run[start:]))), 0):
+    while end := _last_date(run):
         if (
             len(found) == _MOST
             or run[end].text.casefold() in _LASTING
@@ -126,10 +110,9 @@ def _apart(words: Sequence[str]) -> tuple[str, list[str]]:
     return joined(run) if run else "", found
 
 
-def _last_places(words: Sequence[Word]) -> range:
-    """Where a date may begin that ends a text."""
-    return range(max(1, len(words) - LONGEST_DATE), len(words))
-
-
-def _is_end(phrase: str) -> bool:
-    return is_time(phrase) or pattern(_AT_HOUR).fullmatch(phrase) is not None
+def _last_date(words: Sequence[Word]) -> int:
+    """Where the date begins that ends a text; 0 for none."""
+    ends = (
+        (start, phrase_of(words[start:])) for start in range(max(1, len(words) - LONGEST_DATE), len(words))
+    )
+    return next((start for start, end in ends if is_time(end) or pattern(_AT_HOUR).fullmatch(end)), 0)

@@ -12,6 +12,7 @@ from itertools import takewhile
 from typing import Final
 
 from bot.commands import Flag, Length, Lines, Many, Record
+from bot.feature import anything
 from bot.moments.checks import (
     BOUNDS,
     OF,
@@ -38,7 +39,6 @@ from bot.parse.word_kinds import (
     BETWEEN,
     LONGEST_DATE,
     MARKS,
-    anything,
     bare,
     begins,
     goes_on_after,

@@ -56,7 +56,9 @@ def moment_in(typed: str, reader: Reader, now: datetime, purpose: Purpose) -> da
     """Raises BadValue, whose cause is what the grammar raised."""
     try:
         if both := either(typed):
-            raise Ambiguous(typed, tuple(one for each in both for one in _readings(each, reader, now, purpose)))
+            raise Ambiguous(
+                typed, tuple(one for each in both for one in _readings(each, reader, now, purpose))
+            )
         return _moment(typed, reader, now, purpose)
     except Ambiguous as ambiguous:
         raise BadValue(*which_moment(ambiguous, reader)) from ambiguous
