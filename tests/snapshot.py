@@ -55,7 +55,7 @@ def played_once(set_up: SetUp[P, R]) -> SetUp[P, R]:
 
     @wraps(set_up)
     async def begin(world: World, /, *args: P.args, **kwargs: P.kwargs) -> R:
-        if not _is_untouched(world):
+        if not is_untouched(world):
             return await set_up(world, *args, **kwargs)
         key = (world.make, world.now, world.stage.looks, args, *kwargs.items())
         if key in played:
@@ -84,7 +84,7 @@ def _for_world(world: World, result: object) -> object:
             return result
 
 
-def _is_untouched(world: World) -> bool:
+def is_untouched(world: World) -> bool:
     stage, kept = world.stage, IN_USE.get(world.url)
     is_usual = type(stage.recorder) is Recorder and _are_plain(stage.callers)
     return is_usual and kept is not None and not stage.recorder._order and kept.rows() == kept.as_made

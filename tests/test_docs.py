@@ -39,8 +39,8 @@ from commands import FEATURES
 from docs.commands import LINK, PAGE, SLACK, new_app, page
 from tests.adapters.program import convenor
 from tests.conftest import REQUIRED
-from tests.each import for_each
 from tests.kept_sqlite import KeptFile
+from tests.tables import each_row
 from tests.world import START, everything
 
 ROOT = Path(__file__).parent.parent
@@ -66,7 +66,7 @@ def name_of(document: Path) -> str:
     return str(document.relative_to(ROOT))
 
 
-each_document = for_each({name_of(document): document for document in DOCUMENTS})
+each_document = each_row("document", DOCUMENTS)
 
 
 # Blocks

@@ -224,6 +224,13 @@ async def test_who_is_away_can_object_all_the_same(world: World) -> None:
     assert "ben objects. Not now" in (await ben.says('/object P-1 "Not now"')).post()
 
 
+async def test_who_repeats_the_objection_of_their_substitute_makes_it_their_own(world: World) -> None:
+    _, ben, _, eve = await back_early(world, "method:consent")
+    assert (await eve.says('/poll vote P-1 object "Too dear"')).ok
+    assert (await ben.says('/object P-1 "Too dear"')).text.startswith("Objection posted")
+    assert (await eve.says("/poll vote P-1 agree")).why is Why.NOT_ALLOWED
+
+
 async def test_a_secret_vote_of_the_substitute_is_void(world: World) -> None:
     _, ben, _, eve = await back_early(world, "secret:yes advisory:yes")
     await eve.says("/poll vote P-1 no")

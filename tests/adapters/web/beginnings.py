@@ -15,7 +15,7 @@ from typing import Any, Concatenate, ParamSpec, TypeVar, cast
 from yarl import URL
 
 from tests.adapters.web.site import Site, Visitor
-from tests.snapshot import Snapshot, _is_untouched
+from tests.snapshot import Snapshot, is_untouched
 from tests.world import Actor
 
 P = ParamSpec("P")
@@ -30,7 +30,7 @@ def played_once(set_up: SetUp[P, R]) -> SetUp[P, R]:
     @wraps(set_up)
     async def begin(site: Site, /, *args: P.args, **kwargs: P.kwargs) -> R:
         letters = site.letters
-        if letters.refused or letters.away or not _is_untouched(site.world):
+        if letters.refused or letters.away or not is_untouched(site.world):
             return await set_up(site, *args, **kwargs)
         key = (*site.settings.items(), site.world.now, args, *kwargs.items())
         if key not in played:
