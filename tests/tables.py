@@ -12,6 +12,8 @@ from typing import Any
 import pytest
 
 Test = Callable[..., None]
+_WRONG = Exception, pytest.fail.Exception, pytest.skip.Exception
+"""A row cannot be skipped: that would hide all others."""
 
 
 def each_row(names: str | tuple[str, ...], rows: Iterable[Any]) -> Callable[[Test], Test]:
@@ -20,6 +22,8 @@ def each_row(names: str | tuple[str, ...], rows: Iterable[Any]) -> Callable[[Tes
     table = [dict(zip(columns, (row,) if isinstance(names, str) else row, strict=True)) for row in rows]
 
     def decorate(test: Test) -> Test:
+        assert not inspect.iscoroutinefunction(test), "Nobody would await it: take `parametrize`."
+
         @wraps(test)
         def with_all_rows(**others: Any) -> None:
             assert table, "The table is empty."
@@ -27,7 +31,7 @@ def each_row(names: str | tuple[str, ...], rows: Iterable[Any]) -> Callable[[Tes
             for row in table:
                 try:
                     copy_context().run(test, **others, **row)  # A line can change the languages that we read.
-                except (Exception, pytest.fail.Exception) as fault:  # noqa: BLE001 - it is reported below
+                except _WRONG as fault:
                     wrong.append(
                         f"{str(row)[:300]}\n{''.join(traceback.format_exception(fault, limit=-1)[1:])}"
                     )

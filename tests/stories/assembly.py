@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from datetime import datetime, timedelta
+from datetime import datetime
 
 from bot.boundary import Answer, Reply
 from storage.session import Session
+from tests.limits import check_blocks
 from tests.snapshot import played_once
-from tests.world import Actor, Heard, World, text_of
+from tests.world import Actor, World, text_of
 
 GOVERNMENT, PRIVATE, CIVIL, TECHNICAL = "government", "private sector", "civil society", "technical community"
 
@@ -38,14 +39,9 @@ async def in_a_row(world: World, lines: Iterable[tuple[Actor, str]]) -> None:
         answer = await world.sends(actor.request(line))
         assert isinstance(answer, Reply), (line, text_of(answer))
         assert answer.accepted, (line, text_of(answer))
+        if world.stage.looks:
+            check_blocks(answer.blocks, answer.reader, world.app.engine.specs)
     await world.passes(seconds=0)
-
-
-async def days_later(world: World, days: int) -> Heard:
-    """What is due by then happens at once. For results: the reminders of the days between are not written.
-    To the bot it looks like an outage. After one, nothing that a meeting agreed on is declared by itself."""
-    world.stage.clock.move(timedelta(days=days))
-    return await world.passes(seconds=0)
 
 
 async def at_once(world: World, moment: datetime, actor: Actor, line: str) -> Answer:

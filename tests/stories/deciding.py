@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from tests.snapshot import played_once
-from tests.stories.assembly import CIVIL, GOVERNMENT, PRIVATE, TECHNICAL, days_later, in_a_row, seated
+from tests.stories.assembly import CIVIL, GOVERNMENT, PRIVATE, TECHNICAL, in_a_row, seated
 from tests.world import Actor, Heard, World
 
 GNSO, IETF, W3C = "gnso-working-group", "ietf-rough-consensus", "w3c-consensus"
@@ -22,7 +22,7 @@ async def closed(world: World, /, rules: str, overrides: str = "", **votes: str)
         heard = await ana.says(line)
         assert heard.ok, heard.text
     await in_a_row(world, ((world.person(name), f"/poll vote P-1 {vote}") for name, vote in votes.items()))
-    await days_later(world, 28)
+    await world.passes(days=28)
     return actors
 
 

@@ -6,18 +6,7 @@ import pytest
 
 from bot.boundary import Reply
 from bot.refusals import Why
-from tests.stories.assembly import (
-    CIVIL,
-    GOVERNMENT,
-    PRIVATE,
-    at_once,
-    days_later,
-    entries,
-    facts,
-    four,
-    in_a_row,
-    seated,
-)
+from tests.stories.assembly import CIVIL, GOVERNMENT, PRIVATE, at_once, entries, facts, four, in_a_row, seated
 from tests.stories.founding import formed
 from tests.world import Actor, Heard, World, text_of
 
@@ -299,7 +288,7 @@ async def test_each_charter_passes_and_fails_by_one_ballot(
                 if choice:
                     lines.append((actor, f"/poll vote P-{number} {choice}"))
         await in_a_row(world, lines)
-    await days_later(world, 30)
+    await world.passes(days=30)
     for number, (preset, *_) in enumerate(charters):
         passes, fails = [(await actors[0].says(f"/poll show P-{2 * number + n}")).text for n in (1, 2)]
         assert "\n✓ Passed." in passes or "declares the outcome" in passes, (preset, passes)

@@ -85,8 +85,8 @@ async def test_who_wants_one_message_a_week_hears_of_a_poll_the_day_before_it_cl
 async def test_of_many_people_each_hears_of_a_poll_though_they_are_noted_some_at_a_time(
     world: World, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(news, "AT_ONCE", 2)
     people = await seated(world, **dict.fromkeys(("ana", "ben", "cleo", "dan", "eve"), GOVERNMENT))
+    monkeypatch.setattr(news, "AT_ONCE", 2)
     await asked(world, closes="3 december 12:00")
     heard = await world.passes(days=1)
     assert [len(heard.told(each.name)) for each in people] == [1] * 5

@@ -113,7 +113,6 @@ def may(least: Role) -> list[Role]:
     return [role for role in Role if role.rank >= least.rank]
 
 
-@pytest.mark.sqlite_only
 async def test_rights_by_role(tearoom: World) -> None:
     await tearoom.person("ana").says("/tea house Ceylon")
     for role in Role:
@@ -138,14 +137,12 @@ async def test_rights_by_role(tearoom: World) -> None:
             assert stranger.text == "Only members can do this.", path
 
 
-@pytest.mark.sqlite_only
 async def test_what_was_not_allowed_is_not_on_the_record(tearoom: World) -> None:
     _, ben = await open_house(tearoom)
     assert not (await ben.says("/tea shut")).ok
     assert await kinds(tearoom) == ["tea.founded", "tea.seated"]
 
 
-@pytest.mark.sqlite_only
 async def test_a_seat_that_waits_is_told_so(tearoom: World) -> None:
     await open_house(tearoom)
     zoe = tearoom.person("zoe")
@@ -153,7 +150,6 @@ async def test_a_seat_that_waits_is_told_so(tearoom: World) -> None:
     assert "has not let you in yet" in (await zoe.says("/tea sip")).text
 
 
-@pytest.mark.sqlite_only
 async def test_a_channel_without_a_group_says_what_to_do(tearoom: World) -> None:
     ana, _ = await open_house(tearoom)
     heard = await ana.says("/tea sip", "#elsewhere")
@@ -200,7 +196,6 @@ async def press(world: World, name: str, path: str, **given: str) -> Reply:
     return answer
 
 
-@pytest.mark.sqlite_only
 async def test_a_button_acts_on_what_it_was_made_for(tearoom: World) -> None:
     ana, _ = await open_house(tearoom)
     await ana.says("/tea cup")
@@ -209,7 +204,6 @@ async def test_a_button_acts_on_what_it_was_made_for(tearoom: World) -> None:
     assert heard.text == "Drunk: C-1"
 
 
-@pytest.mark.sqlite_only
 async def test_a_button_of_another_group_cannot_reach_this_one(tearoom: World) -> None:
     ana, _ = await open_house(tearoom)
     await ana.says("/tea cup")
@@ -251,7 +245,6 @@ async def test_a_forged_group_is_no_group(tearoom: World) -> None:
         assert forged.why in (Why.NOT_FOUND, Why.MALFORMED), (group, text_of(forged))
 
 
-@pytest.mark.sqlite_only
 async def test_a_forged_path_is_refused(tearoom: World) -> None:
     await open_house(tearoom)
     for path in ("tea whistle", "tea nothing", "", "edit", "TEA SIP"):
@@ -342,7 +335,6 @@ def people_known(tx: Session) -> list[str]:
 # What is echoed
 
 
-@pytest.mark.sqlite_only
 async def test_what_was_typed_is_kept(tearoom: World) -> None:
     _, ben = await open_house(tearoom)
     heard = await ben.says("/tea brew 9 A title that took long to think of")
@@ -362,7 +354,6 @@ async def test_control_characters_never_come_back(tearoom: World) -> None:
     assert await shelf(tearoom) == 0
 
 
-@pytest.mark.sqlite_only
 async def test_the_mark_of_a_key_cannot_be_typed(tearoom: World) -> None:
     ana, _ = await open_house(tearoom)
     await ana.says("/tea cup")

@@ -5,8 +5,6 @@ from __future__ import annotations
 import asyncio
 import json
 
-import pytest
-
 from adapters.console.stage import account
 from bot.addresses import AccountRef, ChannelRef
 from bot.boundary import Door, PlatformFacts, Request
@@ -42,7 +40,6 @@ async def intact(actor: Actor) -> bool:
 # How it goes
 
 
-@pytest.mark.sqlite_only
 async def test_it_is_shown_and_asked_before_and_told_after(world: World) -> None:
     ana, ben, cleo = await seated(world, ana=GOVERNMENT, ben=PRIVATE, cleo="")
     assert (await ana.says('/group create Water zone:"Nairobi"', "#water")).ok
@@ -221,7 +218,6 @@ async def test_there_may_be_three(world: World) -> None:
 # One seat, one ballot
 
 
-@pytest.mark.sqlite_only
 async def test_two_seats_in_one_group_are_refused(world: World) -> None:
     ana, ben, zoe = await seated(world, ana=GOVERNMENT, ben=PRIVATE, zoe=CIVIL)
     refused = await zoe.whispers(f"/member link {await code_of(ben)}")
@@ -267,7 +263,6 @@ async def test_in_a_closed_group_the_second_seat_ends_without_a_word(world: Worl
 # Nothing is escaped or gained
 
 
-@pytest.mark.sqlite_only
 async def test_a_removal_is_not_escaped(world: World) -> None:
     ana, ben, zoe, eve = await seated(world, ana=GOVERNMENT, ben=PRIVATE, zoe=CIVIL, eve=CIVIL)
     assert (await ana.says('/member remove @zoe "Spam"')).ok

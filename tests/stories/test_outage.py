@@ -4,8 +4,6 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-import pytest
-
 from adapters.console.gateway import Recorder
 from bot.addresses import ChannelRef, MessageRef
 from bot.boundary import View
@@ -69,7 +67,6 @@ async def test_hours_without_the_platform(world: World) -> None:
     assert "does not answer" not in (await ana.says("/inbox")).text
 
 
-@pytest.mark.sqlite_only
 async def test_what_comes_down_meanwhile_stands_there_once(world: World) -> None:
     world.stage.recorder = platform = Away(on_change=world.stage.recorder.on_change)
     await world.restarts()

@@ -12,17 +12,7 @@ from bot.app import count
 from bot.record.draw import key_of
 from bot.refusals import Why
 from tests.snapshot import played_once
-from tests.stories.assembly import (
-    CIVIL,
-    GOVERNMENT,
-    PRIVATE,
-    days_later,
-    entries,
-    facts,
-    four,
-    in_a_row,
-    seated,
-)
+from tests.stories.assembly import CIVIL, GOVERNMENT, PRIVATE, entries, facts, four, in_a_row, seated
 from tests.stories.test_secret import tables
 from tests.world import Actor, World
 
@@ -42,7 +32,7 @@ async def tied(world: World, asked: str = ELECTION) -> dict[str, Actor]:
     assert opened.ok, opened.text
     choices = ("1 > 2", "2 > 1", "1", "2") if "ranked" in asked else "1212"
     await in_a_row(world, zip(people.values(), (f"/poll vote P-1 {each}" for each in choices), strict=True))
-    assert (await days_later(world, 7)).post().startswith("Tie: ")
+    assert (await world.passes(days=7)).post().startswith("Tie: ")
     return people
 
 

@@ -322,8 +322,8 @@ async def test_the_advice_of_governments_to_the_board_of_icann(world: World) -> 
         *['answer Q-{} "It is carried out"'] * 3,
     )
     for number, phase in enumerate(phases, 1):
-        await world.sends(gac.request(f'/request ask "Advice {number}" who:Board'))
-        await world.sends(board.request(f"/request {phase.format(number)}", BOARD))
+        await does(gac, f'/request ask "Advice {number}" who:Board')
+        await does(board, f"/request {phase.format(number)}", BOARD)
     for address in ("governments", "board"):
         for path in ("group show", "request list"):
             said = " ".join((await public(world, address, path)).split())
