@@ -30,7 +30,8 @@ class Section(StrEnum):
     OPEN = "open"
     """What one can vote on now. `Item.at` is when it closes."""
     STANDING = "standing"
-    """How things are, one labelled line each: "Actions: 5 open, 1 late."."""
+    """How things are, one labelled line each: "Actions: 5 open, 1 late.". An item without a `label` is not
+    shown. One whose `at` is within the week is news: then *This week* is sent, even if nothing else happened."""
     SERVING = "serving"
     """For the top of the pinned card, one sentence each: "Ben facilitates until Mon 14 Dec."."""
     WORK = "work"
