@@ -6,9 +6,11 @@ import asyncio
 import logging
 from collections.abc import AsyncIterator
 from datetime import UTC, datetime, timedelta
+from functools import partial
 
 import pytest
 
+from bot.jobs import heartbeat
 from bot.jobs.heartbeat import RETRY
 from bot.system import SystemClock
 from storage import outbox, record
@@ -279,6 +281,23 @@ async def test_what_is_promised_now_is_said_now(clockwork: tuple[tea.TeaRoom, Fa
     now = SystemClock().now()
     await room.store.write(lambda tx: outbox.post(tx, "tea call", "ready", str(tea.channel()), now))
     assert (await until_posted(gateway))[-1] == "Tea! ready"
+
+
+async def test_the_sweep_finds_what_nobody_told_of(story_url: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    """Such as a message of another instance, whose notice was lost."""
+    monkeypatch.setattr(heartbeat, "SWEEP", timedelta(milliseconds=50))
+    monkeypatch.setattr(heartbeat, "FIRST_BEAT", 0)
+    gateway = Faulty()
+    room = tea.build(story_url, {"console": gateway}, SystemClock())
+    await room.heartbeat.start()
+    for word in ("first", "second"):  # The beat at the start may find the first one.
+        now = SystemClock().now()
+        await room.store.write(
+            partial(outbox.post, kind="tea call", subject=word, address=str(tea.channel()), at=now)
+        )
+        assert (await until_posted(gateway))[-1] == f"Tea! {word}"
+        await asyncio.gather(*room.heartbeat._tasks)  # That beat is over.
+    await room.close()
 
 
 async def test_stopping_finishes_what_is_under_way(clockwork: tuple[tea.TeaRoom, Faulty]) -> None:
