@@ -24,7 +24,11 @@ SMALL: dict[str, dict[str, object]] = {
     "tests.bench.growth": {"MEMBERS": 5, "READERS": 5},
     "tests.bench.closing": {"SIZES": (20,), "SHOWS": 1, "PEOPLE": 6, "PARTS": 4},
     "tests.bench.digests": {"ROUNDS": 1, "MEMBERS": 5, "CLOSED": 3, "OPEN": 2, "VOTED": 1, "ACTIONS": 4},
-    "tests.bench.timers": {"WAITING": 10, "DUE": 3, "MEMBERS": 3, "LOOKS": 2},
+    "tests.bench.timers": {
+        "WAITING": 10,
+        "DUE": 3,
+        "LOOKS": 2,
+    },  # A large group has other timers than a small one.
     "tests.bench.starting": {"ROUNDS": 1},
     "tests.bench.slack": {"ROUNDS": 1, "CALLS": 8, "AT_ONCE": 2},
     "tests.bench.discord": {"ROUNDS": 1, "CALLS": 4, "WARM": 2},
