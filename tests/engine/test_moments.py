@@ -266,6 +266,7 @@ IN_WORDS = {
     "tomorrow ten to five": "Sun 2026-11-22 16:50",
     "tomorrow three thirty": "Sun 2026-11-22 15:30",
     "demain quinze heures trente": "Sun 2026-11-22 15:30",
+    "demain 9h et demie": "Sun 2026-11-22 09:30",
     "demain 11h moins dix": "Sun 2026-11-22 10:50",
     "midi et quart": "Sat 2026-11-21 12:15",
 }
