@@ -18,7 +18,7 @@ MEMORY: Final = 512 * 1024 * 1024
 
 
 def _serve(us: str, seconds: float) -> None:
-    """Until nobody asks any more."""
+    """Reads one e-mail after the other, until its input ends."""
     os.nice(10)
     with suppress(ValueError):  # macOS knows no such limit.
         resource.setrlimit(resource.RLIMIT_AS, (MEMORY, MEMORY))
