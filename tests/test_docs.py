@@ -239,9 +239,9 @@ def test_commands_that_are_named_exist(document: Path) -> None:
 
 @each_document
 def test_subcommands_and_targets_that_are_named_exist(document: Path) -> None:
-    targets = set(re.findall(r"^([a-z]+):", (ROOT / "Makefile").read_text(encoding="utf-8"), re.MULTILINE))
+    targets = set(re.findall(r"^([a-z-]+):", (ROOT / "Makefile").read_text(encoding="utf-8"), re.MULTILINE))
     for line in code(document):
-        for target in re.findall(r"(?:^|[ ;&])make ([a-z]+)", line):
+        for target in re.findall(r"(?:^|[ ;&])make ([a-z-]+)", line):
             assert target in targets, f"{name_of(document)} names make {target}"
         if called := re.match(r"(?:[A-Z_]+=\S+ )?(?:\.venv/bin/)?convenor (.*)", line):
             assert can_be_read(shlex.split(called[1], comments=True)), f"{name_of(document)} names {line}"
@@ -351,6 +351,7 @@ _AFTER_THE_RECIPE = (
 )
 
 
+@pytest.mark.slow
 def test_the_recipe_for_a_feature_works(tmp_path: Path) -> None:
     """What CONTRIBUTING.md says, done in a copy of the project."""
     for folder in ("bot", "adapters", "commands", "storage", "tests"):

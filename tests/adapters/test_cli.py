@@ -156,6 +156,7 @@ def test_migrate_makes_a_database_where_there_is_none(tmp_path: Path) -> None:
     assert Database(f"sqlite:///{tmp_path / 'convenor.db'}").version() == head_version()
 
 
+@pytest.mark.slow
 def test_a_locked_database_is_told(tmp_path: Path) -> None:
     def run(command: str) -> None:
         with closing(sqlite3.connect(tmp_path / f"{command}.db")) as other:

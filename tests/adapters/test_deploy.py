@@ -77,6 +77,7 @@ def test_the_container_starts() -> None:
         code(name, "rm", "--force", NAME)
 
 
+@pytest.mark.slow
 def test_the_container_has_all_that_convenor_needs(tmp_path: Path) -> None:
     """Its steps without a container: its files alone, its settings and its command. The packages are those of the
     tests, which come from the same lock."""

@@ -185,6 +185,7 @@ LAST = ("member remove", "member leave", "group close", "privacy erase")
 """After them Ana can do little."""
 
 
+@pytest.mark.slow
 async def test_each_window_is_sent_with_all_optional_fields_empty(
     platform: Platform, monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture
 ) -> None:

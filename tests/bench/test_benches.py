@@ -15,6 +15,8 @@ from tests.bench import __main__ as bench
 from tests.bench import border, faults, vote
 from tests.bench.measure import Measure
 
+pytestmark = pytest.mark.slow
+
 SMALL: dict[str, dict[str, object]] = {
     "tests.bench.dispatch": {"ROUNDS": 1, "CALLS": 5},
     "tests.bench.languages": {"ROUNDS": 1, "CALLS": 5},

@@ -5,6 +5,8 @@ from __future__ import annotations
 from hashlib import sha256
 from pathlib import Path
 
+import pytest
+
 from tests.storage.crash import LONGEST, SHORTEST, survived
 
 LIVES = 9
@@ -18,6 +20,7 @@ def instants(url: str) -> list[float]:
     return [SHORTEST + (LONGEST - SHORTEST) * byte / 255 for byte in drawn]
 
 
+@pytest.mark.slow
 async def test_killed_at_any_instant(database_url: str, tmp_path: Path) -> None:
     instances = 1 if database_url.startswith("sqlite") else 2
     tally = await survived(database_url, tmp_path, instants(database_url), instances)

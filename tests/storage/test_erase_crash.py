@@ -11,6 +11,8 @@ from itertools import count
 from pathlib import Path
 from typing import Any
 
+import pytest
+
 from adapters.console.stage import MAIN, account, where
 from bot.app.wiring import build
 from bot.boundary import Door, PlatformFacts, Reply, Request
@@ -65,6 +67,7 @@ async def erase(path: Path, writes: int | None) -> None:
     await app.close()
 
 
+@pytest.mark.slow
 async def test_killed_while_somebody_is_erased(sqlite_template: Path, tmp_path: Path) -> None:
     """One database is enough: test_crash kills us on both."""
     path = shutil.copyfile(sqlite_template, tmp_path / "convenor.db")

@@ -4,17 +4,21 @@ from __future__ import annotations
 
 from pathlib import Path
 
+import pytest
+
 from tests.growth import measure, measure_age
 
 MOST = 1.2
 
 
+@pytest.mark.slow
 async def test_other_groups_and_old_cards_cost_nothing(tmp_path: Path) -> None:
     few, many = await measure(tmp_path)
     grown = {name: many[name] / few[name] for name in few}
     assert all(ratio <= MOST for ratio in grown.values()), grown
 
 
+@pytest.mark.slow
 async def test_five_years_cost_an_inbox_a_vote_the_pinned_card_and_pages_nothing(tmp_path: Path) -> None:
     young, old = await measure_age(tmp_path)
     grown = {name: old[name] / young[name] for name in young}

@@ -406,6 +406,7 @@ def promise_and_fail(tx: Session) -> None:
     raise LookupError
 
 
+@pytest.mark.slow
 async def test_a_listener_that_was_cut_off_listens_again_and_looks_what_it_missed(
     two: tuple[Store, Store],
     woken: asyncio.Queue[str],

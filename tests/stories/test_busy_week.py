@@ -185,6 +185,7 @@ def things(message: Message) -> list[str]:
 
 
 @pytest.mark.parametrize(("meets", "posts", "pixels"), [(False, 9, 2200), (True, 12, 2950)])
+@pytest.mark.slow
 async def test_a_busy_week_is_calm(
     world: World, browser: Browser, meets: bool, posts: int, pixels: int
 ) -> None:

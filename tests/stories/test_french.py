@@ -37,6 +37,7 @@ def english() -> set[str]:
     return words(text for message in messages for text in texts_of(message)) - french - waiting
 
 
+@pytest.mark.slow
 async def test_nobody_reads_an_english_word_in_a_month(
     world: World,
     english: set[str],

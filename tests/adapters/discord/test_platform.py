@@ -219,6 +219,7 @@ async def test_connections_that_are_ended_for_now(discord: Discord, story_url: s
     await lives(discord, story_url, 5)
 
 
+@pytest.mark.slow
 async def test_commands_that_discord_takes_only_later_keep_nobody_waiting(
     discord: Discord, story_url: str
 ) -> None:

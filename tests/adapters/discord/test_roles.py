@@ -5,6 +5,8 @@ from __future__ import annotations
 import asyncio
 from itertools import cycle
 
+import pytest
+
 from tests.adapters.discord import payloads
 from tests.adapters.discord.people import Somebody, text_of
 from tests.adapters.discord.town import Town
@@ -23,6 +25,7 @@ def ids(town: Town) -> dict[str, str]:
     return numbers
 
 
+@pytest.mark.slow
 async def test_five_thousand_people_vote_and_nobody_pressed_join(town: Town) -> None:
     discord, roles, ana = town.discord, ids(town), town.person("ana", administrator=True)
     window = await ana.uses("manage")

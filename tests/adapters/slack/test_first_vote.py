@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from dataclasses import replace
 
+import pytest
 from aiohttp import ClientSession, CookieJar
 
 from tests.adapters.slack.conftest import Bot
@@ -14,6 +15,7 @@ from tests.adapters.slack.test_life import card, ready
 from tests.adapters.slack.test_oauth import GIVEN, comes_back, state_of
 
 
+@pytest.mark.slow
 async def test_five_presses_lead_from_nothing_to_the_first_vote(slack: Loopback, bot: Bot) -> None:
     await bot.start(**GIVEN)
     await ready(bot)

@@ -5,6 +5,8 @@ from __future__ import annotations
 import re
 import signal
 
+import pytest
+
 from tests.adapters.slack.conftest import Bot
 from tests.adapters.slack.loopback import Loopback
 from tests.adapters.slack.people import Deliver, member
@@ -18,6 +20,7 @@ def people(turns: str) -> list[str]:
     return re.findall("Ana|Ben", turns)
 
 
+@pytest.mark.slow
 async def test_turns_and_actions_outlive_a_kill(slack: Loopback, bot: Bot, deliver: Deliver) -> None:
     ana, ben = (member(slack, deliver, name) for name in ("ana", "ben"))
     await founded(ana, ben)

@@ -64,6 +64,7 @@ async def asked() -> AsyncIterator[Asked]:
     await asked.server.stop()
 
 
+@pytest.mark.slow
 async def test_a_packed_or_too_long_body_is_refused_before_it_is_read(asked: Asked) -> None:
     """Only the headers are sent."""
     for packing in ("gzip", "deflate", "br", "zstd", "GZIP, gzip"):
@@ -196,6 +197,7 @@ def test_a_workshop_shares_one_address() -> None:
     assert slowly.waits(wifi) == timedelta(0)
 
 
+@pytest.mark.slow
 async def test_200_people_on_one_network_get_in(site: Site) -> None:
     """Nobody is refused, and each has an e-mail. Who comes late reads that it takes a while."""
     await founded(site)

@@ -6,6 +6,7 @@ from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from dataclasses import dataclass
 
+import pytest
 from playwright.async_api import Page
 
 from tests.adapters.web.coastal import AT, REPORT, at_work, started
@@ -57,6 +58,7 @@ class Phone:
             self.sound.add(title)
 
 
+@pytest.mark.slow
 async def test_the_tasks_of_a_group_without_a_chat(site: Site, browser: Browser) -> None:
     home, sound = site.url + AT, set[str]()
 
