@@ -10,11 +10,12 @@ from typing import Generic, Protocol
 from bot.addresses import AccountRef
 from bot.boundary import Door, Request
 from bot.feature import Call
+from bot.parse.parser import PreparedCommand
 from bot.parse.spec import GROUP
 from bot.people import has_changed
 from bot.place_events import PersonSeen, ProfileSeen
 from bot.ports import Store, T, Unavailable
-from bot.ready import PreparedCommand, has_come_or_gone, may_bring_news
+from bot.ready import has_status_changed, may_change_membership
 from bot.refusals import Refusal
 
 
@@ -33,17 +34,17 @@ class Presence(Generic[T]):
         """By platform, while it is connected."""
 
     async def before(self, ready: PreparedCommand[T]) -> None:
-        """For all but a fast press, which learns in its own transaction (`bot.ready.entered`)."""
+        """For all but a fast press, which learns in its own transaction (`bot.ready.sync_membership`)."""
         if isinstance(account := ready.request.who, AccountRef):
             await self._ask(account, ready)
             await self._keep(account, ready, acts=False)
 
     async def after_refusal(self, ready: PreparedCommand[T]) -> bool:
         """The refusal took back what the request told. True: the platform was asked only now, so try again."""
-        if not isinstance(account := ready.request.who, AccountRef) or ready.spec.command.reads:
+        if not isinstance(account := ready.request.who, AccountRef) or ready.signature.command.reads:
             return False
         await self._keep(account, ready, acts=True)
-        return ready.is_fast and await self._ask(account, ready)
+        return ready.is_card_click and await self._ask(account, ready)
 
     async def _ask(self, account: AccountRef, ready: PreparedCommand[T]) -> bool:
         """A request tells only of its own server, and may be about a group on another one."""
@@ -52,7 +53,9 @@ class Presence(Generic[T]):
             return False
         if request.known.sighting is None:
             return await lookout.look_for(account, None)
-        may_be_elsewhere = not ready.is_fast and (request.door is Door.PRESS or GROUP in ready.given)
+        may_be_elsewhere = not ready.is_card_click and (
+            request.door is Door.PRESS or GROUP in ready.arguments
+        )
         return may_be_elsewhere and await lookout.look_for(account, request.where.space)
 
     async def _keep(self, account: AccountRef, ready: PreparedCommand[T], *, acts: bool) -> None:
@@ -62,8 +65,8 @@ class Presence(Generic[T]):
             return
 
         def news(tx: T) -> tuple[Call[T], bool, bool]:
-            call = self._call(tx, request, ready.given)
-            is_seen = may_bring_news(call) if acts else has_come_or_gone(call)
+            call = self._call(tx, request, ready.arguments)
+            is_seen = may_change_membership(call) if acts else has_status_changed(call)
             return call, is_seen, call.person.id is not None and has_changed(account, call.person, known)
 
         def write(tx: T) -> None:

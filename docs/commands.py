@@ -24,8 +24,8 @@ INTRODUCTION = """\
 
 Most things have a button. Each can be typed, too. On Slack and Discord, write `/wg` first: `/wg poll P-1 close`.
 
-- Required values come in order, others anywhere as `name:value`. Quotes keep words together:
-  `/poll "Adopt the draft?" friday secret:yes`.
+- Required values come in order, others anywhere as `name:value`. Put texts in quotes:
+  `/poll "Adopt the draft?" friday secret:yes`. [The grammar](grammar.md) has the details.
 - `/help poll` tells more about one command.
 - Coordinators can do what facilitators can do.
 

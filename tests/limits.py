@@ -13,7 +13,7 @@ from bot.boundary import Form, Reader
 from bot.engine import ENGINE_PATHS
 from bot.offers import PICK
 from bot.parse.forms import MOST_FIELDS, MOST_SUGGESTIONS
-from bot.parse.spec import ADDED, Spec
+from bot.parse.spec import CONTROL_VALUES, Spec
 from bot.parse.token import MOST as LONGEST_TOKEN
 from bot.parse.token import pack, unpack, unpack_pick
 from bot.system import new_key
@@ -96,7 +96,7 @@ def _shape(part: Any) -> object:
 def check_command(label: str, path: str, given: Mapping[str, str], specs: Mapping[str, Spec]) -> None:
     if path not in ENGINE_PATHS:
         assert path in specs, f"{label!r} names no command: {path}"
-        unknown = given.keys() - specs[path].by_name.keys() - ADDED
+        unknown = given.keys() - specs[path].by_name.keys() - CONTROL_VALUES
         assert not unknown, f"{label!r} gives {path} what it does not take: {unknown}"
 
 

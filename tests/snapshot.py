@@ -34,7 +34,7 @@ class Snapshot:
         self._messages, self._order = dict(stage.recorder.messages), stage.recorder._order
         self._answers = {name: tuple(seen) for name, seen in stage._private_answers.items()}
         self._spelt, self._answer = dict(stage._spelt), stage.answer
-        self._typed_in = dict(world.app.engine._languages._known)
+        self._typed_in = dict(world.app.engine.parser.languages._known)
 
     def restore(self, world: World) -> None:
         """Into the same world, or into another one with the same features."""
@@ -42,7 +42,7 @@ class Snapshot:
         IN_USE[world.url].fill(self._rows)
         VirtualClock.__init__(stage.clock, self._now)  # It never moves back.
         vocabulary.read_in(*self._languages)
-        world.app.engine._languages._known = dict(self._typed_in)
+        world.app.engine.parser.languages._known = dict(self._typed_in)
         stage.recorder.messages, stage.recorder._order = dict(self._messages), self._order
         stage._private_answers = {name: list(seen) for name, seen in self._answers.items()}
         stage._spelt, stage.answer = dict(self._spelt), self._answer

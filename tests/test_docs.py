@@ -225,7 +225,8 @@ def code(document: Path) -> Iterator[str]:
 @each_document
 def test_commands_that_are_named_exist(document: Path) -> None:
     commands = [handles.command for feature in FEATURES for handles in feature.commands]
-    paths = {name for command in commands for name in (command.path, command.short, *command.also)}
+    names = (name for command in commands for name in (command.path, command.short, *command.also))
+    paths = {re.sub(r" \w+:\w+", "", name) for name in names}  # An alias may bring arguments.
     nouns = {path.partition(" ")[0] for path in paths}
     for line in code(document):
         line = line.replace("/wg ", "/", 1)

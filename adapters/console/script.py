@@ -152,11 +152,11 @@ def _read_speech(name: str, channel: str, text: str) -> Line:
 def read_press(text: str) -> tuple[str, str]:
     """The label and the short id of `press "LABEL" [on ID]`. Raises Unreadable."""
     try:
-        words = tokenizer.split_words(text)
-    except tokenizer.Unclosed:
+        words = tokenizer.tokenize(text)
+    except tokenizer.UnclosedQuoteError:
         words = []
-    texts = [word.text for word in words]
-    if len(words) in (2, 4) and words[1].quoted and not words[1].name and texts[2:3] in ([], ["on"]):
+    texts = [tokenizer.join_tokens([word]) for word in words]
+    if len(words) in (2, 4) and words[1].is_quoted and not words[1].name and texts[2:3] in ([], ["on"]):
         return texts[1], texts[3] if len(texts) == 4 else ""
     raise Unreadable('A button is pressed by its label in quotes: press "LABEL", or press "LABEL" on P-1.')
 

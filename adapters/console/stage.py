@@ -7,12 +7,13 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterator, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
 from typing import Any, Protocol
 
 from adapters.console.callers import DM, MAIN, Callers, account, mentions, named, where
 from adapters.console.gateway import PLATFORM, Message, Recorder
+from bot.adapter_support import list_user_groups
 from bot.addresses import ChannelRef
 from bot.blocks import Block, Button
 from bot.boundary import Answer, Form, Reader, Reply, Request
@@ -214,7 +215,8 @@ class Stage:
             self._spelt.setdefault(account(name).user, name)
 
     async def _does(self, name: str, line: str, request: Request) -> Step:
-        if typed := await self.app.engine.user_groups_named(request):
+        request = replace(request, known=replace(request.known, has_forms=False))
+        if typed := await list_user_groups(self.app.engine, request):
             request = self.callers.with_roles(request, typed)
         answer = await self.app.engine.handle(request)
         if isinstance(answer, Reply):

@@ -54,7 +54,10 @@ def declared(specs: Mapping[str, Spec]) -> Declared:
     menu = {shortcut.name: spec for shortcut, spec in shortcuts.items() if shortcut and shortcut.message}
     line = {"type": STRING, **_name(LINE), **_about(_LINE_ABOUT), "max_length": OPTION_TEXT}
     payload = (
-        *(_command(name, spec.command.about, [*map(_option, spec.asked)]) for name, spec in short.items()),
+        *(
+            _command(name, spec.command.about, [*map(_option, spec.form_params)])
+            for name, spec in short.items()
+        ),
         _command(ROOT, _ROOT_ABOUT, [line]),
         *map(_menu, menu),
     )

@@ -6,7 +6,7 @@ import asyncio
 import re
 from collections.abc import Coroutine, Mapping, Sequence
 from dataclasses import replace
-from typing import Any, Protocol
+from typing import Any
 
 from adapters.slack.answers import Answers, origin_of
 from adapters.slack.interaction import Interaction, Payload, part, sound
@@ -26,8 +26,10 @@ from adapters.slack.names import Names
 from adapters.slack.pages import one_page
 from adapters.slack.rendering import LEADS, PICK, Json, Rendered, render
 from adapters.slack.user_groups import UserGroups, marked
+from bot.adapter_support import list_user_groups, save_paged_request
 from bot.blocks import Paragraph
 from bot.boundary import Answer, Door, Form, PlatformFacts, Reader, Reply, Request
+from bot.engine import Engine
 from bot.frozen import frozen
 from bot.pages import wanted_page
 from bot.parse.token import unpack, unpack_pick
@@ -38,18 +40,6 @@ from bot.text.plain import plain
 
 _OLD = Text("This button is too old. To see what waits for you: {me}", me=Code("/wg"))
 _UNPICKED = Text("Nothing is picked now, and nothing was changed.")
-
-
-class Engine(Protocol):
-    async def handle(self, request: Request) -> Answer: ...
-
-    async def form(self, request: Request) -> Answer: ...
-
-    async def keep(self, request: Request) -> str: ...
-
-    async def user_groups_named(self, request: Request) -> Sequence[str]: ...
-
-    async def take_in(self, platform: str, workspace: str, organisation: str) -> None: ...
 
 
 @frozen
@@ -63,7 +53,7 @@ class Submitted:
 
 
 class Reception:
-    def __init__(self, engine: Engine, names: Names, answers: Answers, user_groups: UserGroups) -> None:
+    def __init__(self, engine: Engine[Any], names: Names, answers: Answers, user_groups: UserGroups) -> None:
         self._engine = engine
         self._user_groups = user_groups
         self._names = names
@@ -204,7 +194,7 @@ class Reception:
         if isinstance(answer, Form):
             return answer, None
         rendered = render(answer.blocks, answer.reader)
-        if rendered.whole or not (draft := await self._engine.keep(request)):
+        if rendered.whole or not (draft := await save_paged_request(self._engine, request)):
             return answer, rendered
         page = one_page(answer.blocks, answer.reader, draft, wanted_page(request))
         return replace(answer, blocks=page), render(page, answer.reader)
@@ -223,13 +213,13 @@ class Reception:
 
     async def take_in(self, workspace: str, organisation: str) -> None:
         """A workspace belongs to an organisation that installed us. Its groups stay."""
-        await self._engine.take_in(PLATFORM, workspace, organisation)
+        await self._engine.store.write(lambda tx: tx.take_in(PLATFORM, workspace, organisation), long=True)
 
     async def _with_user_groups(
         self, interaction: Interaction, request: Request, ids: Mapping[str, str]
     ) -> Request:
         """Adds the members of user groups, if the command takes some. `ids`: of those that were mentioned."""
-        typed = await self._engine.user_groups_named(request)
+        typed = await list_user_groups(self._engine, request)
         return await self._user_groups.read(request, typed, ids, interaction.workspace) if typed else request
 
     async def _known(self, interaction: Interaction) -> PlatformFacts:

@@ -109,7 +109,7 @@ class Api(Generic[T]):
         request = Request(
             f"api {digest}", account, ChannelRef.private(account), door, line=sent.line,
             path=self._paths.get(path, path), given=sent.values, draft=sent.draft,
-            known=PlatformFacts(by_token=True, may_start=may_start),
+            known=PlatformFacts(by_token=True, has_forms=False, may_start=may_start),
         )  # fmt: skip
         answer = await self._engine.handle(request)
         if isinstance(answer, Form):

@@ -16,11 +16,11 @@ from bot.commands import Record, Right
 from bot.engine import ENGINE_PATHS
 from bot.offers import NO, PICK
 from bot.parse import drafts
+from bot.parse.parser import unpack_menu_choice
 from bot.parse.spec import GROUP, Spec
 from bot.parse.values import KEY_MARK
 from bot.platforms import Services
 from bot.ports import ENDING, T
-from bot.ready import picked
 from bot.refusals import Refusal
 
 
@@ -86,7 +86,7 @@ class LinkScope(Generic[T]):
         """With the command and the values that the engine goes on with: of a menu, or of a draft. None where it
         cannot."""
         try:
-            request = picked(request) if request.path == PICK else request
+            request = unpack_menu_choice(request) if request.path == PICK else request
         except Refusal:
             return None
         if request.path not in ENGINE_PATHS and not request.draft:

@@ -290,7 +290,11 @@ class Playground:
 
     def _path(self, request: Request) -> str:
         try:
-            return self._app.engine.find(request.line).spec.path if request.line else request.path
+            return (
+                self._app.engine.parser.find_command(request.line).signature.path
+                if request.line
+                else request.path
+            )
         except Refusal:
             return ""
 

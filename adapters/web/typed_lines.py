@@ -12,7 +12,7 @@ from bot.commands import Choice, Flag, Menu, Right, Scope
 from bot.engine import Engine
 from bot.frozen import frozen
 from bot.parse.spec import Param, Spec
-from bot.parse.tokenizer import split_words
+from bot.parse.tokenizer import tokenize
 from bot.ports import T
 from bot.refusals import Refusal
 from bot.text import Text, Words, verbatim
@@ -40,7 +40,7 @@ class TypedLines(Generic[T]):
         if line.startswith("/"):
             return self._command(line)
         try:
-            word, *others = split_words(line)
+            word, *others = tokenize(line)
         except ValueError:  # No words, or a quote that does not end.
             return None
         param = self._param(word.name) if word.name and not others else None
@@ -49,17 +49,17 @@ class TypedLines(Generic[T]):
     def _command(self, line: str) -> Button | None:
         request = Request("", Nobody.PUBLIC, ChannelRef("", "", ""), Door.LINE, line=line)
         try:
-            ready = self.engine.prepare(request)
+            ready = self.engine.parser.parse(request)
         except Refusal:
             return None
-        command = ready.spec.command
-        title = command.about if for_strangers(ready.spec) else command.title or command.about
-        return Button(title, command.path, tuple(ready.given.items()))
+        command = ready.signature.command
+        title = command.about if for_strangers(ready.signature) else command.title or command.about
+        return Button(title, command.path, tuple(ready.arguments.items()))
 
     def _param(self, name: str) -> Param | None:
         specs = self.engine.specs
         first = (specs[self.path],) if self.path in specs else ()
-        return next((param for spec in (*first, *specs.values()) if (param := spec.called(name))), None)
+        return next((param for spec in (*first, *specs.values()) if (param := spec.find_param(name))), None)
 
 
 def _named(param: Param, value: str) -> Words:

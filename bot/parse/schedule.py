@@ -21,8 +21,8 @@ from bot.moments.periods import Period, read_period
 from bot.moments.rhythm import NoRhythm, Rhythm, first, read_rhythm, settled
 from bot.moments.rules import Freq
 from bot.moments.zones import rules_of
+from bot.parse.matchers import split_times
 from bot.parse.values import BadValue, checked_length
-from bot.parse.word_kinds import times_in
 from bot.ports import T
 from bot.refusals import Misread, Refusal, in_the_past, malformed, no_such_day
 from bot.text import At, Code, Day, Text, Words, alternatives, verbatim
@@ -132,7 +132,7 @@ def with_present(call: Call[T], kind: Moment, typed: str, thing: object) -> str:
 def read_schedules(call: Call[T], kind: Moment, typed: str, thing: object) -> Schedule | tuple[Schedule, ...]:
     """The value of a moment that `lasts`. An hour alone is on the day before it: `thursday 14:00 or 16:00`. Raises
     BadValue and Refusal."""
-    times, found = (kind.several and times_in(typed)) or (typed,), list[Schedule]()
+    times, found = (kind.several and split_times(typed)) or (typed,), list[Schedule]()
     for place, each in enumerate(times):
         period = read_period(each) or Period(each)
         start, minutes = period.start, period.minutes

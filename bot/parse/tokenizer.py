@@ -1,183 +1,165 @@
-"""What are the words of a typed line? Words, quoted words, and `name:value`.
+"""The lexical level of a typed line: words, quoted texts, `name:value` pairs, lists and short ids.
 
-Values with blanks are in quotes of any language and keyboard: straight, curly, or guillemets. Within straight quotes, a
-backslash comes before a quote or a backslash. What `quote` writes is read back exactly. `--name value` and
-`name=value` are understood, too.
+Quotes may be straight, typographic or guillemets. Within straight quotes, a backslash escapes a quote or a backslash.
+`format_line` is the inverse of `tokenize`.
 """
 
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable
-from typing import NamedTuple
+from collections.abc import Iterable, Mapping, Sequence
+from typing import Final, NamedTuple
 
-MOST = 200_000
-"""Characters of a line that are read at all."""
+MAX_LINE_LENGTH: Final = 200_000
+"""Characters. Longer lines are not tokenized."""
+SEPARATORS: Final = ",，、،|;；؛"
+"""Characters that separate the items of a list, in all supported scripts."""
+PART: Final = r"(?:\.[0-9]{1,4}){1,4}"
+"""The item suffix of a short id: `.35.2` in `P-7.35.2`."""
+LETTERED_ID: Final = re.compile(rf"[A-Za-z]-?[0-9]{{1,9}}(?:{PART})?")
+"""A short id in a line: `P-1`, `p1` or `P-7.5`."""
 
-_CLOSING = {'"': '"', "“": "”", "„": "”“", "”": "”", "«": "»", "»": "«»"}
-"""The signs that end a quote, by the sign that begins it. The nearest counts."""
-_ALSO = {'"': "”“", "“": '"', "„": '"', "”": '"'}
-"""Signs that also end it, if none of these follows: keyboards mix them up."""
-_USUALLY_LAST = "”»"
-_OPENING = frozenset((*_CLOSING, "'", "‘"))
-_LETTERS = r"[^\W\d]"
-"""Of all scripts."""
-_PLAIN = re.compile(
-    rf""" *(?:(?!--|['‘—–])([^\s"“„”«»:：=]+)|((?:({_LETTERS}{{1,32}})[:：])?"([^"\\]*)"))(?!\S)"""
-)
-"""A whole word, alone or in straight quotes, with or without a name: most are."""
-_NAME = re.compile(rf"(?:--|[—–])?({_LETTERS}{{1,32}})[:：=](?!//)|(?:--|[—–])({_LETTERS}{{2,32}})(?!\S)")
-"""Phones make one dash of two."""
-_SINGLE = re.compile(r"(?:'(?=\S)(.{1,500}?)'|‘(.{1,500}?)’)(?=[\s,;|:]|$)", re.DOTALL)
-"""In single quotes: they begin a word and end one, unlike an apostrophe. The length keeps reading quick."""
-_ESCAPE = re.compile(r'\\(["\\])')
-_STRAIGHT = re.compile(r'"((?:[^"\\]|\\.)*)"', re.DOTALL)
-_QUOTED_ITEM = re.compile(r'"([^"]*)"|“([^”]*)”|«([^»]*)»')
-_SEPARATORS = ",，、،|;；؛/"
-_HYPHENS = "-‐‑–−"
-PART = r"(?:\.[0-9]{1,4}){1,4}"
-"""What the id of a part has behind its number: `.5` of `P-7.5`, `.35.2` of `P-7.35.2`."""
-LETTERED = re.compile(rf"[A-Za-z]-?[0-9]{{1,9}}(?:{PART})?")
-"""A short id with its letter, in one word."""
-SHORT_ID = re.compile(rf"[A-Za-z][{_HYPHENS}\s]?[0-9]{{1,9}}(?:{PART})?|[0-9]{{1,9}}")
-"""`P-1`, `p1`, `P-7.5` or `1`. `7.30` is a time."""
-_NUMBER = re.compile(rf"([0-9]{{1,9}})((?:{PART})?)")
-_CYRILLIC = dict(zip("АаМмОоРрТтПпДд", "AaMmOoPpTtPpDd", strict=True))
-"""What Russian keyboards have in place of the letter of a short id. Most look the same."""
-_CYRILLIC_ID = re.compile(rf"[{''.join(_CYRILLIC)}]-[0-9]{{1,9}}(?:{PART})?")
-_PLAIN_WORD = re.compile(r"""(?!--|//|['‘—–])[^\s"“„”«»:：=|,\\]+""")
+_CLOSING_QUOTES: Final = {'"': "", "“": "”", "„": "”“", "”": "”", "«": "»", "»": "«»"}
+"""The characters that close a quote, by opening character. `_STRAIGHT_QUOTED` closes straight quotes."""
+_MIXED_QUOTES: Final = {'"': "”“", "“": '"', "„": '"', "”": '"'}
+"""Fallbacks for a missing closing quote, because keyboards and autocorrection mix styles."""
+_OPENING_QUOTES: Final = frozenset((*_CLOSING_QUOTES, "'", "‘"))
+_STRAIGHT_QUOTED: Final = re.compile(r'"((?:[^"\\]|\\.)*)"', re.DOTALL)
+_SINGLE_QUOTED: Final = re.compile(r"(?:'(?=\S)(.{1,500}?)'|‘(.{1,500}?)’)(?=[\s,;|:]|$)", re.DOTALL)
+"""Unlike apostrophes, single quotes start and end a word. The length limit keeps tokenizing linear."""
+_ESCAPE: Final = re.compile(r'\\(["\\])')
+_PREFIX: Final = re.compile(r"(\s*)(?:([^\W\d]{1,32})[:：](?!//))?")
+"""The whitespace and the name in front of a value."""
+_WORD: Final = re.compile(rf"[{SEPARATORS}](?=[{''.join(_OPENING_QUOTES)}])|\S*")
+_NEEDS_NO_QUOTES: Final = re.compile(r"""(?!//|['‘])[^\s"“„”«»:：=|,\\]+""")
+_QUOTED_ITEM: Final = re.compile(r'"([^"]*)"|“([^”]*)”|«([^»]*)»')
+_ID_NUMBER: Final = re.compile(rf"([0-9]{{1,9}})((?:{PART})?)")
+_LATIN_LETTERS: Final = dict(zip("АаМмОоРрТтПпДд", "AaMmOoPpTtPpDd", strict=True))
+"""What a Russian keyboard produces for the letters of short ids."""
+_CYRILLIC_ID: Final = re.compile(rf"[{''.join(_LATIN_LETTERS)}]-[0-9]{{1,9}}(?:{PART})?")
 
 
-class Word(NamedTuple):
-    """One word of a line, or a value in quotes."""
+class Token(NamedTuple):
+    """A word or a quoted text, with an optional name."""
 
-    text: str
-    """As it was typed. Of a text in quotes, only the text."""
+    raw: str
+    """As typed, including the name and the quotes."""
+    value: str
+    """Without the name and the quotes."""
     name: str = ""
-    """The part before its colon: "closes" of `closes:friday`."""
-    value: str = ""
-    """The part behind the colon, or all of it."""
-    quoted: bool = False
-    newline: bool = False
-    """Whether a line of the text begins with it."""
-    marks: str = ""
-    """The quotes around its value, as they were typed."""
+    """In lower case: "closes" in `closes:friday`."""
+    is_quoted: bool = False
+    gap: str = " "
+    """The whitespace in front of it. Several spaces count as one."""
 
 
-class Unclosed(ValueError):
-    """A quote was opened and not closed; `start` is what follows it, shortened."""
+class UnclosedQuoteError(ValueError):
+    """A quote is never closed. `excerpt` is the text that follows it."""
 
-    def __init__(self, start: str) -> None:
-        super().__init__(start)
-        self.start = start
-
-
-def split_words(line: str) -> list[Word]:
-    """Splits a line. Raises Unclosed."""
-    words: list[Word] = []
-    place, end = 0, len(line)
-    newline = False
-    while place < end:
-        if plain := _PLAIN.match(line, place):
-            bare, whole, name, value = plain.groups()
-            if bare:
-                if bare[0] in _CYRILLIC:
-                    bare = _with_latin_letter(bare)
-                words.append(Word(bare, "", bare, False, newline))
-            else:
-                text, name = (whole, name.lower()) if name else (value, "")
-                words.append(Word(text, name, value, True, newline, '""'))
-            place, newline = plain.end(), False
-            continue
-        if line[place].isspace():
-            newline = newline or line[place] == "\n"
-            place += 1
-            continue
-        if line[place] in _SEPARATORS and line[place + 1 : place + 2] in _OPENING:
-            # `"Paris, France","Rome, Italy"`
-            words.append(Word(line[place], value=line[place], newline=newline))
-            newline = False
-            place += 1
-            continue
-        start, name = place, ""
-        if label := _NAME.match(line, place):
-            name, place = (label[1] or label[2]).lower(), label.end()
-        opened = place
-        if closed := _quoted(line, place) if line[place : place + 1] in _OPENING else None:
-            value, place = closed
-            marks = line[opened] + line[place - 1]
-        else:
-            # A quote inside a word is a letter of it: the apostrophes of some languages look like one.
-            while place < end and not line[place].isspace():
-                place += 1
-            value, marks = _with_latin_letter(line[opened:place]), ""
-        text = value if marks and not name else line[start:place]
-        words.append(Word(text, name, value, bool(marks), newline, marks))
-        newline = False
-    return words
+    def __init__(self, excerpt: str) -> None:
+        super().__init__(excerpt)
+        self.excerpt = excerpt
 
 
-def _with_latin_letter(word: str) -> str:
-    """A short id as it is shown: `P-1` for `Р-1`, whose letter is Cyrillic."""
-    return _CYRILLIC[word[0]] + word[1:] if _CYRILLIC_ID.fullmatch(word) else word
+def tokenize(line: str) -> list[Token]:
+    """Split a line into tokens.
+
+    Raises:
+        UnclosedQuoteError: A quote is never closed.
+    """
+    tokens: list[Token] = []
+    position = 0
+    while (prefix := _PREFIX.match(line, position)) and prefix.end(1) < len(line):
+        gap, name, start = prefix[1], prefix[2] or "", prefix.end()
+        quoted_value = _read_quoted(line, start)
+        value, position = quoted_value or _read_word(line, start)
+        raw = line[prefix.end(1) : position] if name or quoted_value else value
+        gap = gap if not gap or "\n" in gap or "\t" in gap else " "
+        tokens.append(Token(raw, value, name.lower(), quoted_value is not None, gap))
+    return tokens
 
 
-def _quoted(line: str, place: int) -> tuple[str, int] | None:
-    """The value inside the quotes that open at `place`, and where the line goes on. None for a sign that usually
-    ends quotes, and begins none here either."""
-    opening = line[place]
-    if opening not in _CLOSING:
-        single = _SINGLE.match(line, place)
-        return None if single is None else (single[1] or single[2], single.end())
-    if opening == '"' and (match := _STRAIGHT.match(line, place)) is not None:
-        return _ESCAPE.sub(r"\1", match[1]) if "\\" in match[1] else match[1], match.end()
-    for closing in ("" if opening == '"' else _CLOSING[opening], _ALSO.get(opening, "")):
-        ends = [end for sign in closing if (end := line.find(sign, place + 1)) >= 0]
-        if ends:
-            return line[place + 1 : min(ends)], min(ends) + 1
-    if opening in _USUALLY_LAST:
+def _read_quoted(line: str, start: int) -> tuple[str, int] | None:
+    """Return the quoted text that opens at `start` and its end position, or None if no quote opens there."""
+    opening = line[start : start + 1]
+    if opening not in _OPENING_QUOTES:
         return None
-    raise Unclosed(line[place + 1 : place + 31])
+    if opening not in _CLOSING_QUOTES:
+        match = _SINGLE_QUOTED.match(line, start)
+        return match and (match[1] or match[2], match.end())
+    if match := _STRAIGHT_QUOTED.match(line, start):
+        return _ESCAPE.sub(r"\1", match[1]), match.end()
+    for closing in (_CLOSING_QUOTES[opening], _MIXED_QUOTES.get(opening, "")):
+        if ends := [end for character in closing if (end := line.find(character, start + 1)) >= 0]:
+            return line[start + 1 : min(ends)], min(ends) + 1
+    if opening in "”»":  # These usually close a quote, so a single one is an ordinary character.
+        return None
+    raise UnclosedQuoteError(line[start + 1 : start + 31])
+
+
+def _read_word(line: str, start: int) -> tuple[str, int]:
+    match = _WORD.match(line, start)
+    assert match is not None, "the pattern matches the empty string"
+    word = match[0]
+    return _LATIN_LETTERS[word[0]] + word[1:] if _CYRILLIC_ID.fullmatch(word) else word, match.end()
+
+
+def join_raw(tokens: Sequence[Token]) -> str:
+    """Return tokens as they were typed, with their quotes and line breaks."""
+    return "".join(token.gap + token.raw for token in tokens).lstrip()
+
+
+def join_tokens(tokens: Sequence[Token]) -> str:
+    """Return the text of tokens: as typed, but without the quotes around a single quoted text."""
+    return tokens[0].value if is_quoted_text(tokens) else join_raw(tokens)
+
+
+def is_quoted_text(tokens: Sequence[Token]) -> bool:
+    """Return whether the tokens are exactly one quoted text without a name."""
+    return len(tokens) == 1 and tokens[0].is_quoted and not tokens[0].name
 
 
 def quote(value: str) -> str:
-    """`value` as one word of a line: in quotes unless it needs none."""
-    return value if _PLAIN_WORD.fullmatch(value) else quoted(value)
-
-
-def quoted(value: str) -> str:
-    """`value` as one word of a line, always in quotes."""
+    """Format a value as one token, in quotes only if it needs them."""
+    if _NEEDS_NO_QUOTES.fullmatch(value) and not _CYRILLIC_ID.fullmatch(value):
+        return value
     return '"' + value.replace("\\", "\\\\").replace('"', '\\"') + '"'
 
 
+def format_line(path: str, arguments: Mapping[str, str]) -> str:
+    """Format the line that is parsed as exactly this command with these arguments."""
+    return " ".join((f"/{path}", *(f"{name}:{quote(value)}" for name, value in arguments.items())))
+
+
 def split_list(value: str) -> tuple[str, ...]:
-    """A list: parted by `|`, or without one by new lines, as in a field of a window, else by commas, else by
-    semicolons. An item in quotes is not split. Empty items fall away."""
-    if '"' in value or "“" in value or "«" in value:
-        quoted_ones = _QUOTED_ITEM.findall(value)
-        if quoted_ones and not _QUOTED_ITEM.sub("", value).strip(" \n|,;"):
-            return tuple(item.strip() for item in map("".join, quoted_ones) if item.strip())
+    """Split a list at the first of these separators that occurs in it: bar, line break, comma, semicolon.
+
+    Items that are all in quotes are not split further. Empty items are dropped.
+    """
+    quoted_items = _QUOTED_ITEM.findall(value)
+    if quoted_items and not _QUOTED_ITEM.sub("", value).strip(f" \n{SEPARATORS}"):
+        return tuple(item.strip() for item in map("".join, quoted_items) if item.strip())
     value = value.strip()
-    separator = next((sign for sign in "|\n,;" if sign in value), ",")
+    separator = next((character for character in "|\n,;" if character in value), ",")
     items = (item.strip().rstrip("," if separator == "\n" else "") for item in value.split(separator))
     return tuple(item for item in items if item)
 
 
 def join_list(values: Iterable[str]) -> str:
-    """A list as `split_list` reads it."""
+    """Format a list for `split_list`."""
     return " | ".join(values)
 
 
-def number_of(typed: str, letter: str) -> int:
-    """The number in a short id as people type it: 12 in `P-12`, `p 12` and `12`; 0 in anything else."""
-    number, part = part_of(typed, letter)
-    return 0 if part else number
+def number_of(raw: str, letter: str) -> int:
+    """Return the number of a short id: 12 for `P-12`, `p 12` or `12`, and 0 for anything else."""
+    number, item = part_of(raw, letter)
+    return 0 if item else number
 
 
-def part_of(typed: str, letter: str) -> tuple[int, str]:
-    """The number in a short id, and which part of the thing it names: (7, "35.2") in `P-7.35.2`."""
-    short = typed.strip()
-    if short[:1].casefold() == letter:
-        short = short[1:].lstrip(f"{_HYPHENS} ")
-    match = _NUMBER.fullmatch(short)
+def part_of(raw: str, letter: str) -> tuple[int, str]:
+    """Return the number and the item of a short id: (7, "35.2") for `P-7.35.2`, and (0, "") for anything else."""
+    short_id = raw.strip()
+    if short_id[:1].casefold() == letter:
+        short_id = short_id[1:].lstrip("-‐‑–− ")
+    match = _ID_NUMBER.fullmatch(short_id)
     return (int(match[1]), match[2][1:]) if match else (0, "")

@@ -29,7 +29,7 @@ from bot.blocks import (
 )
 from bot.boundary import Field, Form, Reader, Reply, Suggestion, View, as_typed, parameters
 from bot.frozen import frozen
-from bot.parse.tokenizer import join_list, quote
+from bot.parse.tokenizer import format_line, join_list, quote
 from bot.refusals import Fault
 from bot.text import Arg, Bold, Code, Listing, Plural, Text, Words, listing
 from bot.text.columns import FIRM_BLANK, FIRST_WIDE, GAP, ROOM, columns, filled, padded, shared, wrapped
@@ -340,16 +340,15 @@ def _choice(choice: Suggestion, page: _Page) -> Arg:
 
 def _to_type(form: Form) -> str:
     """The line to type in place of the form: what is chosen and given already, and dots for what is missing."""
-    words = [f"/{form.path}", *(f"{name}:{quote(value)}" for name, value in form.kept)]
+    arguments = dict(form.kept)
     needed = {
         parameters(field.name)[0]
         for field in form.fields
         if field.required or field.fault is not None or len(form.fields) == 1
     }
     for name, value in as_typed({field.name: field.value for field in form.fields}).items():
-        if value:
-            one_line = join_list(value.split("\n"))  # Only in a window lines part the items of a list.
-            words.append(f"{name}:{quote(one_line)}")
-        elif name in needed:
-            words.append(f"{name}:…")
-    return " ".join(words)
+        if value or name in needed:
+            arguments[name] = (
+                join_list(value.split("\n")) or "…"
+            )  # Only in a window lines part the items of a list.
+    return format_line(form.path, arguments)

@@ -12,7 +12,7 @@ from commands.charter.rules import Override, read_overrides
 OVERRIDES = 600
 """Characters at most."""
 
-_preset = Record("preset", about=Text("which rules, such as consent"))
+_preset = Record("preset", about=Text("which rules, such as consent"), bare=True)
 _sure = Flag(about=Text("yes: ask the group without another question"), hidden=True)
 _overrides = Text(
     "Write what is to differ, separated by {bar}: {examples}.",

@@ -3,7 +3,7 @@
 from enum import StrEnum
 from typing import Annotated
 
-from bot.commands import Choice, Command, Line, Menu, Parsed, Record, Right, Scope, Whole
+from bot.commands import Choice, Command, Line, Menu, Parsed, Record, Right, Scope, Syntax, Whole
 from bot.moments.rhythm import Rhythm, read_rhythm
 from bot.moments.rules import Freq
 from bot.refusals import Misread
@@ -52,6 +52,7 @@ class Schedule(Command):
             hint=Text(
                 "Try {examples}.", examples=alternatives(Code(Text("every monday 9:00")), Code(Text("never")))
             ),
+            syntax=Syntax.RECURRENCE,
         ),
     ]
     to: Annotated[

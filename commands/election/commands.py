@@ -61,7 +61,9 @@ class Elect(Command):
     closes: Annotated[
         datetime | None,
         Moment(
-            about=Text("until when people can stand, usually two weeks"), label=Text("People can stand until")
+            about=Text("until when people can stand, usually two weeks"),
+            label=Text("People can stand until"),
+            needs_name=True,
         ),
     ] = None
     per_organisation: Annotated[

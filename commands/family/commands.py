@@ -1,5 +1,6 @@
 """The commands about larger groups and their parts, as people type them."""
 
+from dataclasses import replace
 from datetime import datetime
 from typing import Annotated
 
@@ -9,7 +10,7 @@ from storage.family import Link, OtherGroup
 
 _UNTIL = Moment(about=Text("when the mandate ends"), label=Text("Mandate until"), day=True)
 _WHY = Lines(about=Text("why"), label=Text("Why?"), most=500)
-_PART = Record("family link", about=Text("which group"), label=Text("Which group?"), words=True)
+_PART = Record("family link", about=Text("which group"), label=Text("Which group?"), bare=True)
 
 
 class Show(Command):
@@ -39,10 +40,10 @@ class Join(Command):
             about=Text("the larger group"),
             label=Text("Which group?"),
             hint=Text("Its other parts will see your name and can ask you."),
-            words=True,
+            bare=True,
         ),
     ]
-    until: Annotated[datetime | None, _UNTIL] = None
+    until: Annotated[datetime | None, replace(_UNTIL, needs_name=True)] = None
 
 
 class Agree(Command):

@@ -24,7 +24,6 @@ feature = Feature[Session](
             handlers.find,
             handlers.suggest,
             lambda word: str(word.word),
-            named=True,
             which=Text("Which word do you mean?"),
         ),
     ),

@@ -1,10 +1,11 @@
 """The commands about oneself, as people type them."""
 
+from dataclasses import replace
 from enum import StrEnum
 from typing import Annotated
 
 from bot import preferences
-from bot.commands import Choice, Command, Line, Menu, Record, Right, Scope, Whole
+from bot.commands import Choice, Command, Line, Menu, Record, Right, Scope, Syntax, Whole
 from bot.daily import Frequency
 from bot.people import Group
 from bot.text import Text, verbatim
@@ -142,8 +143,12 @@ class Settings(Command):
             several=True,
         ),
     ] = ()
-    language: Annotated[str | None, preferences.language(Text("your language, or auto"))] = None
-    zone: Annotated[str | None, preferences.zone(Text("your city or time zone, or auto"))] = None
+    language: Annotated[
+        str | None, replace(preferences.language(Text("your language, or auto")), syntax=Syntax.KEYWORD)
+    ] = None
+    zone: Annotated[
+        str | None, replace(preferences.zone(Text("your city or time zone, or auto")), syntax=Syntax.KEYWORD)
+    ] = None
 
 
 # Timers

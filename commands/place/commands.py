@@ -72,7 +72,7 @@ class ReplaceRole(Command):
     submit = Text("Save")
     right = Right.COORDINATOR
     example = "/place role @young @youth"
-    old: Annotated[Mark, Record(ROLE, about=Text("the role that was deleted"))]
+    old: Annotated[Mark, Record(ROLE, about=Text("the role that was deleted"), bare=True)]
     role: Annotated[
         tuple[str, ...],
         Many(about=Text("the role in its place"), label=Text("Role or user group"), most=1, roles=True),

@@ -15,7 +15,5 @@ feature = Feature[Session](
         Handler(commands.Add, handlers.add),
         Handler(commands.Revoke, handlers.revoke),
     ),
-    records=(
-        Lookup(commands.KIND, handlers.find, handlers.suggest, lambda token: str(token.name), named=True),
-    ),
+    records=(Lookup(commands.KIND, handlers.find, handlers.suggest, lambda token: str(token.name)),),
 )

@@ -52,4 +52,4 @@ class Revoke(Command):
     scope = Scope.NONE
     example = Text('/token revoke "Web site"')
 
-    token: Annotated[Token, Record(KIND, about=Text("which token"), label=Text("Token"), words=True)]
+    token: Annotated[Token, Record(KIND, about=Text("which token"), label=Text("Token"), bare=True)]

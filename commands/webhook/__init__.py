@@ -21,7 +21,7 @@ feature = Feature[Session](
         Handler(commands.Check, events.check),
     ),
     records=(
-        Lookup(commands.WEBHOOK, handlers.find, handlers.suggest, lambda each: str(each.number), named=True),
+        Lookup(commands.WEBHOOK, handlers.find, handlers.suggest, lambda each: str(each.number)),
         Lookup(commands.SUBJECT, lambda call, typed, is_key: typed, lambda call, typed, suits: (), str),
     ),
     messages=(

@@ -14,8 +14,8 @@ from bot.boundary import Answer, Door, Form, parameters
 from bot.commands import Record
 from bot.frozen import frozen
 from bot.offers import EDIT
+from bot.parse.parser import PreparedCommand
 from bot.parse.token import pack
-from bot.ready import PreparedCommand
 from storage.groups import groups
 from storage.session import Session
 from tests.adapters.discord.conftest import town as town  # noqa: PLC0414 - a fixture
@@ -191,13 +191,13 @@ async def test_each_window_is_sent_with_all_optional_fields_empty(
 ) -> None:
     engine = platform.app.engine
     performed: list[PreparedCommand[Session]] = []
-    perform = engine.perform
+    perform = engine.run_command
 
     async def watched(ready: PreparedCommand[Session]) -> Answer:
         performed.append(ready)
         return await perform(ready)
 
-    monkeypatch.setattr(engine, "perform", watched)
+    monkeypatch.setattr(engine, "run_command", watched)
 
     async def send_windows(path: str) -> bool:
         """The window that is open, and those that follow it. False: there is none."""
@@ -213,8 +213,10 @@ async def test_each_window_is_sent_with_all_optional_fields_empty(
             filled = {param for name, value in given.items() if value for param in parameters(name)}
             # A box without a tick says no.
             empty = {parameters(name)[0] for name in given if not name.startswith("+")} - filled
-            assert {name: sent.given[name] for name in empty if sent.given.get(name)} == {}, sent.spec.path
-            assert not empty & sent.values.keys(), sent.spec.path
+            assert {name: sent.arguments[name] for name in empty if sent.arguments.get(name)} == {}, (
+                sent.signature.path
+            )
+            assert not empty & sent.values.keys(), sent.signature.path
         return bool(seen)
 
     for line in THINGS:
@@ -223,7 +225,9 @@ async def test_each_window_is_sent_with_all_optional_fields_empty(
     of_people = {path: spec for path, spec in engine.specs.items() if spec.command.right.of_people}
     typed = performed[0].request
     examples = {
-        path: engine.prepare(replace(typed, line=line if isinstance(line, str) else line.source)).given
+        path: engine.parser.parse(
+            replace(typed, line=line if isinstance(line, str) else line.source)
+        ).arguments
         for path, spec in of_people.items()
         for line in [spec.command.example]
     }
@@ -232,7 +236,7 @@ async def test_each_window_is_sent_with_all_optional_fields_empty(
         assert await send_windows("poll vote")
     assert engine.answered["poll vote", "done"] == 1, "only the ranking has a field that is required"
 
-    with_window = [path for path, spec in of_people.items() if spec.asked]
+    with_window = [path for path, spec in of_people.items() if spec.form_params]
     unopened = set()
     for path in sorted(with_window, key=lambda path: LAST.index(path) if path in LAST else -1):
         # About the thing that its example names, where that is here. Else the window asks for one.

@@ -27,7 +27,7 @@ def run() -> Iterator[Measure]:
     for _ in range(ROUNDS):
         with ours.of(CALLS):
             for _ in range(CALLS):
-                engine.prepare(request)
+                engine.parser.parse(request)
         asyncio.run(_discord(len(engine.specs), floor))
     yield from rates("dispatch.prepare", "lines/s", ours, floor)
 

@@ -33,14 +33,14 @@ def run() -> Iterator[Measure]:
             folders.reverse()  # Whoever comes first finds the processor in another state.
             for pace, folder in folders:
                 _open(folder)
-                engine.prepare(request)
+                engine.parser.parse(request)
                 with pace.of(CALLS):
                     for _ in range(CALLS):
-                        engine.prepare(request)
+                        engine.parser.parse(request)
     _open(ours)
     yield from rates("languages.line", "lines/s", all_there, none_there)
     tracemalloc.start()
-    first = timed(lambda: engine.prepare(request))
+    first = timed(lambda: engine.parser.parse(request))
     kept, _ = tracemalloc.get_traced_memory()
     tracemalloc.stop()
     yield Measure("languages.first_line_ms", 1000 * first, "ms")

@@ -11,7 +11,7 @@ from hypothesis import strategies as st
 
 from bot.blocks import Block, Button, Buttons, Facts, Heading, Paragraph, Table
 from bot.boundary import Field, Form, Input, Reader, Reply, Suggestion
-from bot.parse.tokenizer import split_words
+from bot.parse.tokenizer import tokenize
 from bot.refusals import Fault, Why
 from bot.text import Code, Text, Words, listing, verbatim
 from bot.text.columns import ROOM, columns
@@ -182,7 +182,7 @@ def test_a_form_with_nothing_left_to_ask_shows_what_was_given() -> None:
 
 
 def test_the_line_of_a_form_is_read_back_as_it_was() -> None:
-    typed = split_words(plain_form(FORM, ENGLISH).split("\n")[-1])
+    typed = tokenize(plain_form(FORM, ENGLISH).split("\n")[-1])
     given = {word.name: word.value for word in typed if word.name}
     assert given == {
         "question": "…", "method": "votes", "closes": 'in "7" days', "secret": "yes", "binding": "no"

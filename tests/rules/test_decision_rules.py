@@ -15,7 +15,6 @@ from commands.decision.rules import (
     bodies,
     deadline,
     find_outcome,
-    split_outcome,
     why_excluded,
 )
 from commands.poll.api.results import declaring
@@ -117,12 +116,6 @@ def test_why_it_cannot() -> None:
 )
 def test_a_designation_is_known_by_its_beginning(typed: str, found: str | None) -> None:
     assert find_outcome(typed, GNSO) == found
-
-
-def test_an_outcome_of_several_words_needs_no_quotes() -> None:
-    assert split_outcome("rough", "consensus most agree", IETF) == ("rough consensus", "most agree")
-    assert split_outcome("rough consensus", "most agree", IETF) == ("rough consensus", "most agree")
-    assert split_outcome("rough", "Most agree", IETF) == ("rough", "Most agree")
 
 
 def test_what_could_be_two_is_none() -> None:

@@ -41,7 +41,7 @@ ben: /poll P-1 edit "Envoyer le rapport lundi ?"
 chloe: /inbox
 chloe: press "Oui" on P-1
 ben: /poll P-1 remind
-ben: /poll "Où se réunir ?" Nairobi, Genève, Lima vendredi
+ben: /poll "Où se réunir ?" Nairobi, Genève, Lima closes:vendredi
 eva: press "Genève" on P-2
 ben: /poll "Quels jours ?" lundi, mardi, jeudi method:approval closes:vendredi
 eva: press "Choisir des réponses" on P-3
@@ -106,7 +106,7 @@ ana: /reminder list
 dia: /away vendredi
 
 # Rotation
-ana: /rota create animation "chaque lundi"
+ana: /rota create "animation" "chaque lundi"
 ana: /rota next
 ana: /rota show R-1
 +1d

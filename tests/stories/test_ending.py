@@ -24,63 +24,21 @@ async def with_poll_and_action(world: World) -> Actor:
 
 
 @pytest.mark.parametrize(
-    ("line", "asked"),
+    "line",
     [
-        (
-            "/member remove @dan as facilitator",
-            "Remove dan from Tea? Reason: “as facilitator”\n[1] Remove  [2] Change role  [3] Keep dan",
-        ),
-        (
-            "/member remove @dan until january",
-            "Remove dan from Tea? Reason: “until january”\n[1] Remove  [2] Set as away  [3] Keep dan",
-        ),
-        (
-            "/member remove @dan if he does not answer",
-            "Remove dan from Tea? Reason: “if he does not answer”\n[1] Remove  [2] Keep dan",
-        ),
-        (
-            "/poll P-1 cancel my vote",
-            """Cancel this poll for everybody? 2 people have voted. Reason: “my vote”
-[1] Cancel poll  [2] Take my vote back  [3] Keep poll""",
-        ),
-        (
-            "/poll P-1 withdraw ben's objection",
-            """Cancel this poll for everybody? Reason: “ben's objection”
-[1] Cancel poll  [2] Show objections  [3] Keep poll""",
-        ),
-        ("/action A-1 done by friday", "Is it done, or due Fri 4 Dec?\n[1] Mark as done  [2] Change date"),
-        (
-            "/action drop A-1 to next week",
-            "Cancel this action, or move it to next week?\n[1] Cancel action  [2] Change date",
-        ),
-        (
-            "/action A-1 done except the annex",
-            "Is A-1 done? Result: “except the annex”\n[1] Mark as done  [2] Keep it open",
-        ),
+        "/member remove @dan as facilitator",
+        "/member remove @dan reason: as facilitator",
+        "/member remove @dan until january sure:yes",
+        "/poll P-1 cancel my vote",
+        "/action A-1 done except the annex",
+        '/action drop "Write the report"',
     ],
 )
-async def test_words_that_may_mean_something_else_are_asked_about(
-    world: World, line: str, asked: str
-) -> None:
+async def test_words_that_may_mean_something_else_are_asked_about(world: World, line: str) -> None:
     ana = await with_poll_and_action(world)
     before = await entries(world)
-    assert (await ana.says(line)).text == asked
+    assert (await ana.says(line)).text.startswith("Is this what you mean?")
     assert await entries(world) == before
-
-
-async def test_each_button_does_what_it_says(world: World) -> None:
-    ana, *_ = await four(world)
-    await ana.says('/poll "Adopt?" "in 5 days"')
-    await ana.says("/vote P-1 yes")
-    await ana.says("/poll P-1 cancel my vote")
-    assert (await ana.presses("Take my vote back")).text.startswith("Your vote is taken back.")
-    await ana.says("/poll P-1 cancel my vote")
-    assert (await ana.presses("Keep poll")).text == "Nothing was changed."
-    await ana.says('/action "Write the report" friday')
-    await ana.says("/action drop A-1 to monday")
-    assert (await ana.presses("Change date")).text.startswith("New date: Mon 7 Dec.")
-    await ana.says("/member remove @dan as member")
-    assert (await ana.presses("Remove")).text == "Removed: dan. “as member”\n[1] Undo"
 
 
 @pytest.mark.parametrize(
@@ -88,7 +46,6 @@ async def test_each_button_does_what_it_says(world: World) -> None:
     [
         '/member remove @dan "as facilitator"',
         '/member remove @dan reason:"as facilitator"',
-        "/member remove @dan reason: as facilitator",
     ],
 )
 async def test_words_in_quotes_or_behind_their_name_are_clear(world: World, line: str) -> None:

@@ -257,7 +257,7 @@ async def test_a_forged_path_is_refused(tearoom: World) -> None:
 
 async def test_a_refusal_after_a_write_takes_the_write_back(tearoom: World) -> None:
     _, ben = await open_house(tearoom)
-    heard = await ben.says("/tea spill late-refuse")
+    heard = await ben.says("/tea spill how:late-refuse")
     assert (heard.ok, heard.why, heard.text) == (False, Why.CONFLICT, "Mind the carpet.")
     assert await shelf(tearoom) == 0
     assert await kinds(tearoom) == ["tea.founded", "tea.seated"]
@@ -268,7 +268,7 @@ async def test_a_fault_of_ours_has_a_reference_and_changes_nothing(
     tearoom: World, caplog: pytest.LogCaptureFixture, how: str
 ) -> None:
     _, ben = await open_house(tearoom)
-    request = ben.request(f"/tea spill {how}", id="the same")
+    request = ben.request(f"/tea spill how:{how}", id="the same")
     with caplog.at_level(logging.ERROR):
         answer = await tearoom.sends(request)
     assert isinstance(answer, Reply)
@@ -292,7 +292,7 @@ async def test_one_that_fails_costs_the_others_nothing(tearoom: World) -> None:
         "/tea cup",
         "/tea spill late-fault",
         "/tea cup",
-        "/tea spill late-refuse",
+        "/tea spill how:late-refuse",
         "/tea spill refuse",
     ] * 6
     answers = await asyncio.gather(*(tearoom.sends(ben.request(line)) for line in said))

@@ -46,7 +46,7 @@ async def test_eleven_comments_hold_the_next_call_until_each_has_its_answer(worl
     for line in (
         '/call "How styles cascade"',
         '/call "Styles cascade" like:P-1',
-        '/poll "How styles cascade" asks:comments',
+        '/poll "How styles cascade" method:comments',
         '/poll "Do styles cascade?" like:P-1',
     ):
         refused = await ana.says(line)
@@ -65,7 +65,7 @@ async def test_eleven_comments_hold_the_next_call_until_each_has_its_answer(worl
 
 async def test_the_same_letter_forty_times_has_one_answer_and_abuse_is_hidden(world: World) -> None:
     ana, _ = await public(world)
-    assert (await ana.says('/poll "Draft" asks:comments answers:together closes:"in 7 days"')).ok
+    assert (await ana.says('/call "Draft" asks:comments answers:together closes:"in 7 days"')).ok
     senders = world.people(*(f"sender{number}" for number in range(40)))
     await in_a_row(world, ((each, '/comment P-1 "Stop this draft!"') for each in senders))
     for name in ("eve", "fay", "gus"):

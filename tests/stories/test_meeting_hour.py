@@ -127,7 +127,7 @@ async def test_two_who_press_at_once_make_one_step(world: World) -> None:
     undone = await ana.presses("Undo")
     assert "2. The garden" in undone.text
     assert "2. The garden" in undone.post()
-    await ana.says("/meet end")
+    await ana.says("/meeting end")
     assert "This meeting is over. ana ended it." in (await ben.presses("End meeting")).text
     assert f"Note 1 by dan: {page}" in (await dan.says("/minutes")).text.replace("\n│ ", "\n")
 

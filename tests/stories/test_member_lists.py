@@ -37,7 +37,7 @@ async def test_who_is_known_by_name_only_needs_a_surname(world: World) -> None:
     refused = await ana.says('/member import "Paul, civil society | paul, government"')
     assert "Line 2: The same name is in line 1. Add a surname if this is somebody else." in refused.text
     refused = await ana.says("/member add Maria civil society")
-    assert '/member import "Maria, civil society"' in refused.text
+    assert "To add many at once: /member import" in refused.text
     assert (await ana.says('/member import "Maria, civil society"')).ok
 
 

@@ -72,7 +72,7 @@ async def test_yes_asks_for_what_is_missing_and_does_it(tearoom: World) -> None:
 
 async def test_a_line_that_is_mended_in_a_window_is_asked_about_too(tearoom: World) -> None:
     ana, _ = await open_house(tearoom)
-    assert (await ana.says("/tea demolish 9")).why is Why.MALFORMED
+    assert (await ana.says("/tea demolish walls:9")).why is Why.MALFORMED
     form = await pressed(tearoom, "ana", "Edit")
     assert isinstance(form, Form)
     assert (await ana.fills(form, walls="3")).text.startswith("Nothing will be left.")

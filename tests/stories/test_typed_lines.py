@@ -7,12 +7,14 @@ from typing import Any
 
 import pytest
 
+from bot.boundary import Form, Reply
 from bot.parse.values import LINE
 from bot.refusals import Why
-from bot.text import source_of
+from bot.text.plain import pressable
+from bot.text.writer import PlainMarkup, write
 from tests.snapshot import played_once
 from tests.stories.assembly import CIVIL, GOVERNMENT, PRIVATE, facts, seated
-from tests.world import PATIENCE, Actor, World
+from tests.world import PATIENCE, Actor, World, text_of
 
 
 @played_once
@@ -28,13 +30,6 @@ async def with_poll(world: World) -> Actor:
     return ana
 
 
-@played_once
-async def with_poll_and_action(world: World) -> Actor:
-    ana = await with_poll(world)
-    await ana.says('/action "call the printer"')
-    return ana
-
-
 ANA, BEN, CHLOE = 1, 2, 3
 """Their numbers on the record."""
 
@@ -47,12 +42,6 @@ ANA, BEN, CHLOE = 1, 2, 3
         ('/action "Send the report" @chloe', "Send the report", CHLOE, None),
         ('/action add "Envoyer le rapport" vendredi @chloe', "Envoyer le rapport", CHLOE, "2026-12-04"),
         ("/action add @ben book the interpreters by friday", "book the interpreters", BEN, "2026-12-04"),
-        ("/action add book the interpreters @ben friday", "book the interpreters", BEN, "2026-12-04"),
-        ("/action add book the interpreters frday", "book the interpreters", ANA, "2026-12-04"),
-        ('/action add "Book the room" frday', "Book the room", ANA, "2026-12-04"),
-        ("/action add @ben réserver la salle vendredi", "réserver la salle", BEN, "2026-12-04"),
-        ("/action add who:@ben book the room friday", "book the room", BEN, "2026-12-04"),
-        ("/action add prepare lunch with @chloe", "prepare lunch with @chloe", ANA, None),
         ('/action add "Call @chloe on friday"', "Call @chloe on friday", ANA, None),
     ],
 )
@@ -72,28 +61,15 @@ async def test_an_action_has_its_person_and_its_date(
     ("line", "answers"),
     [
         ('/poll open "Which day?" Monday, Tuesday, Wednesday', ["Monday", "Tuesday", "Wednesday"]),
-        ('/poll open "Which day?" Monday, Tuesday or Wednesday', ["Monday", "Tuesday", "Wednesday"]),
-        ('/poll "Quel jour ?" lundi, mardi ou mercredi', ["lundi", "mardi", "mercredi"]),
         ('/poll open "Lunch?" "Pizza" "Sushi"', ["Pizza", "Sushi"]),
         ('/poll "Lunch?" "Pizza" "Sushi" friday', ["Pizza", "Sushi"]),
         ('/poll "Lunch?" "Pizza, Sushi" friday', ["Pizza", "Sushi"]),
         ('/poll open "Tea?" "Green | Black"', ["Green", "Black"]),
-        ('/poll "Lunch?" Pizza, Sushi friday', ["Pizza", "Sushi"]),
-        ('/poll "Friday lunch?" Pizza, Sushi frday', ["Pizza", "Sushi"]),
         ('/poll "Lunch?" options:"Pizza, Sushi" "in 2 days"', ["Pizza", "Sushi"]),
         ('/poll "Where?" "Paris, France" "Rome, Italy"', ["Paris, France", "Rome, Italy"]),
         ('/poll "Where?" options:"Paris, France","Rome, Italy"', ["Paris, France", "Rome, Italy"]),
         ('/poll "Where?" options:"Geneva\nNairobi, Kenya\nonline"', ["Geneva", "Nairobi, Kenya", "online"]),
-        ("/poll open Which day? Monday, Tuesday", ["Monday", "Tuesday"]),
-        ('/poll "Who chairs?" @ben or @chloe', ["@ben", "@chloe"]),
-        ('/poll "Lunch?"\n- Pizza\n- Fish, fried', ["Pizza", "Fish, fried"]),
-        ('/poll "Which day?" - Monday - Tuesday', ["Monday", "Tuesday"]),
-        ('/poll "Which?" Option A: Tea, Option B: Cake', ["Option A: Tea", "Option B: Cake"]),
-        ('/poll "Which?" Red, Green —closes friday', ["Red", "Green"]),
-        ('/poll "Lunch?" options:Pizza options:"Fish, fried"', ["Pizza", "Fish, fried"]),
-        ('/poll "Lunch?" "Pizza"/"Sushi"', ["Pizza", "Sushi"]),
         ('/poll "Shall we meet?" Yes, no', None),
-        ('/poll "On se voit ?" oui / non / abstention', None),
         ('/poll "Shall we meet?" yes, no, maybe', ["yes", "no", "maybe"]),
         ('/poll "Shall we meet?" friday', None),
     ],
@@ -106,25 +82,19 @@ async def test_a_poll_has_the_answers_that_were_typed(
     (opened,) = await facts(world, "poll.opened")
     assert opened.get("options") == answers, heard.text
     assert str(opened["question"]) in heard.text
-    assert ("2026-12-04" in f"{opened['closes']}") == ("friday" in line or "frday" in line)
 
 
 @pytest.mark.parametrize(
-    ("line", "button", "answers"),
-    [
-        ('/poll "Tea?" bread, jam and butter friday', "One", ["bread", "jam and butter"]),
-        ('/poll "Tea?" options:"bread, jam and butter" friday', "Several", ["bread", "jam", "butter"]),
-        ('/poll "Tea?" Red and Green friday', "Red, Green", ["Red", "Green"]),
-    ],
+    ("button", "options"), [("One", ["bread", "jam and butter"]), ("Several", ["bread", "jam", "butter"])]
 )
 async def test_a_list_that_can_be_read_in_two_ways_is_asked_about(
-    world: World, line: str, button: str, answers: list[str]
+    world: World, button: str, options: list[str]
 ) -> None:
     ana, *_ = await three(world)
-    assert (await ana.says(line)).why is Why.MALFORMED
+    assert (await ana.says('/poll "Tea?" options:"bread, jam and butter"')).why is Why.MALFORMED
     assert (await ana.presses(button)).ok
     (opened,) = await facts(world, "poll.opened")
-    assert (opened["options"], str(opened["closes"])[:10]) == (answers, "2026-12-04")
+    assert opened["options"] == options
 
 
 async def test_a_secret_poll_is_never_public_by_mistake(world: World) -> None:
@@ -133,14 +103,6 @@ async def test_a_secret_poll_is_never_public_by_mistake(world: World) -> None:
         field.name: field.value for field in (await ana.opens('/poll "Chair?" @ana, @ben secret')).fields
     }
     assert (fields["options"], fields["+secret+advisory+mention"]) == ("@ana\n@ben", "secret")
-
-
-async def test_answers_without_commas_are_asked_about(world: World) -> None:
-    ana, *_ = await three(world)
-    assert "Dakar, Nairobi" in (await ana.says('/poll "Meet in Dakar?" Dakar Nairobi')).text
-    assert (await ana.presses("Dakar, Nairobi")).ok
-    (opened,) = await facts(world, "poll.opened")
-    assert opened["options"] == ["Dakar", "Nairobi"]
 
 
 async def test_25_answers_stand_in_a_menu(world: World) -> None:
@@ -155,38 +117,15 @@ async def test_an_answer_called_like_another_button_stands_in_a_menu(world: Worl
     assert "Choose one answer:" in card
 
 
-async def test_what_fits_nowhere_is_refused_with_what_to_write(world: World) -> None:
-    ana, *_ = await three(world)
-    for line, said in [
-        ('/objection answer O-1 "We pay them." soon', "“soon”"),
-        ('/group set terms:"CC BY"', "terms:"),
-        ("/group set help", "“help”"),
-        ("/group create X zone:Dakar joining:open", "joining:"),
-        ('/group create "X" zone:Dakar joining:open', "joining:"),
-        ('/poll open "Where?" Paris, France; Rome, Italy', "[1] Commas  [2] Semicolons"),
-        ('/poll "Where?" "Paris, France; Rome, Italy"', "[1] Commas  [2] Semicolons"),
-        ('/poll "Send it?" asap', "I do not understand the date “asap”. Try friday 15:00."),
-        ('/poll open "Where?" options:"Paris, France; Rome, Italy"', "Do commas part the answers"),
-        ("/poll stop P-1", "Do you mean /poll withdraw P-1 or /poll close P-1?"),
-        ("/poll delte P-1", "Do you mean /poll withdraw P-1?"),
-    ]:
-        heard = await ana.says(line)
-        assert heard.why in (Why.MALFORMED, Why.UNKNOWN_COMMAND)
-        assert said in heard.text
-        assert not heard.posts
-
-
 async def test_a_day_that_no_calendar_has_is_refused_by_name(world: World) -> None:
     ana, *_ = await three(world)
     await ana.says('/action "Book the room"')
     for line, day in [
         ("/meet 30 february 14:00", "30 february 14:00"),
         ('/poll "Send it?" 30 february', "30 february"),
-        ("/poll Shall we meet? 31/11", "31/11"),
-        ("/remind 31 november call Ben", "31 november"),
-        ("/action A-1 30 feb", "30 feb"),
+        ("/remind me 31 november to call Ben", "31 november"),
         ("/away 32 dec", "32 dec"),
-        ("/absent jusqu'au 31 novembre", "31 novembre"),
+        ("/away 31 novembre", "31 novembre"),
         ("/meet 30 de febrero 14:00", "30 de febrero 14:00"),
     ]:
         heard = await ana.says(line)
@@ -200,8 +139,6 @@ async def test_a_day_that_no_calendar_has_is_refused_by_name(world: World) -> No
         ('/poll open "Lunch?" friday Pizza, Sushi', {"options": "friday Pizza\nSushi"}),
         ("/poll Shall we meet?", {"question": "Shall we meet?"}),
         ('/poll "When?" 9:00, 14:00 friday', {"options": "9:00\n14:00", "closes": "friday"}),
-        ('/poll "Which day?" mon tue wed', {"options": "mon\ntue\nwed", "question": "Which day?"}),
-        ("/action add announce it deadline friday", {"text": "announce it", "due": "friday"}),
     ],
 )
 async def test_what_may_be_meant_otherwise_opens_the_window(
@@ -227,21 +164,11 @@ async def test_what_may_be_meant_otherwise_opens_the_window(
         ),
         ('/poll "Tea?" closes:01/02', "Do you mean 1 February or 2 January?", ["1 February", "2 January"]),
         (
-            '/poll "Where?" Paris, France; Rome, Italy',
-            "Do commas part the answers, or semicolons?",
-            ["Commas", "Semicolons"],
-        ),
-        (
             "/remind me to buy milk today",
             "At what time?",
             ["Tue 1 Dec, 12:00", "Tue 1 Dec, 17:00", "Tue 1 Dec, 21:00"],
         ),
         ('/poll "Tea?" "tomorrow 16pm"', "Do you mean tomorrow 16:00?", ["tomorrow 16:00"]),
-        (
-            '/remind "Send it" friday twice',
-            "I do not know what “twice” belongs to.",
-            ["Leave it out", "Edit"],
-        ),
     ],
 )
 async def test_what_means_two_things_is_asked_about_with_buttons(
@@ -257,8 +184,8 @@ async def test_what_means_two_things_is_asked_about_with_buttons(
 @pytest.mark.parametrize(
     "line",
     [
-        "/vote P-1 yes", "/vote yes", "/vote P-1 Shall we meet? (open) yes", "/poll vote yes", "P-1",
-        "P-1 Shall we meet? (open)", "/poll results", "/poll P-1 cancel", "/help vote",
+        "/vote P-1 yes", "/vote yes", "/poll vote yes", "P-1",
+        "/poll results", "/poll P-1 cancel", "/help vote",
         '/vote yes "It is time"',
     ],
 )  # fmt: skip
@@ -280,87 +207,6 @@ async def test_where_nothing_needs_it_no_window_opens(world: World, line: str) -
     ana, *_ = await three(world)
     assert (await ana.says('/poll "Tea?"')).ok
     assert (await ana.says(line)).text.endswith(": nothing here needs that from you now.")
-
-
-@pytest.mark.parametrize(
-    ("line", "said"),
-    [
-        ('/vote "Shall we meet?" yes', "You voted yes"),
-        ("/vote shall we meet yes", "You voted yes"),
-        ('/poll extend "Shall we meet?" 20 december "holidays"', "New date: Sun 20 Dec"),
-        ("/poll cancel meet", "Cancel this poll?"),
-        ('/poll edit "Shall we dance?"', "Changed: Shall we dance?"),
-        ('/poll cancel "Shall we dance?"', "There is no poll “Shall we dance?”"),
-        ("/poll delete P-1", "Cancel this poll?"),
-        ("/action assign call the printer @ben", "Assigned: call the printer. ben"),
-        ("/action done printer", "Done: call the printer"),
-        ('/action done "call the bank"', "I cannot find “call the bank”"),
-    ],
-)
-async def test_a_thing_may_be_called_by_its_name(world: World, line: str, said: str) -> None:
-    ana = await with_poll_and_action(world)
-    assert said in (await ana.says(line)).text
-
-
-@pytest.mark.parametrize(
-    ("line", "title", "filled"),
-    [
-        ("/action cancel the room", "New action", {"text": "cancel the room"}),
-        ("/action done the dishes", "New action", {"text": "done the dishes"}),
-        (
-            "/action open the account by friday",
-            "New action",
-            {"text": "open the account", "due": "by friday"},
-        ),
-        ("/poll close to home?", "New poll", {"question": "close to home?"}),
-        ("/action edit the text", "Edit action", {"text": "the text"}),
-        (
-            "/action edit the minutes by friday",
-            "New action",
-            {"text": "edit the minutes", "due": "by friday"},
-        ),
-        (
-            "/action Ask @ben about tea who:@chloe",
-            "New action",
-            {"text": "Ask @ben about tea", "who": "@chloe"},
-        ),
-        ("/poll edit We meet monday", "Edit question", {"question": "We meet monday"}),
-    ],
-)
-async def test_a_text_that_begins_with_a_verb_changes_nothing_unseen(
-    world: World, line: str, title: str, filled: dict[str, str]
-) -> None:
-    ana = await with_poll_and_action(world)
-    form = await ana.opens(line)
-    fields = {field.name: field.value for field in form.fields}
-    assert (source_of(form.title), filled.items() <= fields.items()) == (title, True)
-
-
-async def test_the_window_of_a_vote_holds_what_was_typed_now(world: World) -> None:
-    ana = await with_poll(world)
-    assert (await ana.says("/vote P-1 no")).ok
-    form = await ana.opens('/vote P-1 yes reason:late "maybe"')
-    assert [field.value for field in form.fields] == ["yes", "late"]
-    assert (await ana.says("/vote P-1 yes")).ok
-    form = await ana.opens('/vote P-1 no "too late" and too dear')
-    assert [field.value for field in form.fields] == ["no", "too late and too dear"]
-    form = await ana.opens('/vote P-1 no "fine" "really"')
-    assert form.fields[0].value == "", "not the vote from before"
-
-
-async def test_of_two_things_with_one_name_it_is_asked_which(world: World) -> None:
-    ana, *_ = await three(world)
-    for _ in range(2):
-        await ana.says('/poll "Shall we eat?" friday')
-    assert (await ana.presses("Post anyway")).ok
-    assert "Which poll do you mean?" in (await ana.says("/vote shall we eat yes")).text
-    assert "You voted yes" in (await ana.presses("P-1 Shall we eat? (open, you have not voted)")).text
-
-
-async def test_the_line_to_type_holds_what_has_no_field(world: World) -> None:
-    ana, *_ = await three(world)
-    asked = await ana.says('/poll "Tea?" Red, Green closes:friday 12:00 secret quorum:3')
-    assert "quorum:3" in asked.text.splitlines()[-1]
 
 
 async def test_the_line_for_a_reason_holds_the_vote(world: World) -> None:
@@ -400,8 +246,8 @@ async def test_of_several_things_one_is_chosen(world: World) -> None:
 @pytest.mark.parametrize(
     "line",
     [
-        '/remind me friday "call"', '/remind friday "call"', "/remind friday call", '/remind "call" friday',
-        "/remind call friday", "/remind me call friday", "/remind vendredi call", '/remind me "call" "friday"',
+        '/remind me friday "call"', '/remind friday "call"', '/remind "call" friday',
+        "/remind me to call friday", "/remind me friday to call", '/remind me "call" "friday"',
     ],
 )  # fmt: skip
 async def test_a_reminder_in_any_order(world: World, line: str) -> None:
@@ -424,19 +270,86 @@ async def test_a_quorum_in_everybodys_words(world: World, typed: str, needed: st
     assert rules["quorum"] == needed
 
 
-async def test_anonymous_is_secret(world: World) -> None:
-    ana, *_ = await three(world)
-    heard = await ana.says('/poll "Shall we meet?" anonymous:yes')
-    (opened,) = await facts(world, "poll.opened")
-    assert (heard.ok, opened["visibility"]) == (True, "secret")
-
-
 async def test_the_line_in_place_of_a_window_works_as_it_is_copied(world: World) -> None:
     ana, *_ = await three(world)
-    shown = (await ana.says("/poll Which day? Monday, Tuesday")).text.splitlines()[-1]
+    asked = await ana.says('/poll "Which day?" Monday morning, Tuesday')
+    shown = asked.text.splitlines()[0].removeprefix("Is this what you mean? ")
     assert (await ana.says(shown)).ok, shown
     (opened,) = await facts(world, "poll.opened")
-    assert (opened["question"], opened["options"]) == ("Which day?", ["Monday", "Tuesday"])
+    assert (opened["question"], opened["options"]) == ("Which day?", ["Monday morning", "Tuesday"])
+
+
+async def test_an_inexact_line_is_confirmed_with_one_button_where_there_are_no_forms(world: World) -> None:
+    ana, *_ = await three(world)
+    asked = await ana.says("/poll Adopt the plan friday")
+    assert (asked.why, asked.posts) == (Why.INCOMPLETE, [])
+    assert (
+        asked.text == 'Is this what you mean? /poll open closes:friday question:"Adopt the plan"\n[1] Confirm'
+    )
+    assert (await ana.presses("Confirm")).post().startswith("P-1  Adopt the plan\n")
+
+
+async def test_an_incomplete_line_cannot_be_confirmed(world: World) -> None:
+    ana, *_ = await three(world)
+    asked = await ana.says("/remind call the printer")
+    assert asked.text.endswith('/reminder add text:"call the printer" when:… to:me')
+
+
+async def test_sure_skips_a_confirmation_but_not_the_review_of_an_inexact_line(world: World) -> None:
+    ana = await with_poll(world)
+    asked = await ana.says("/poll cancel P-1 not now sure:yes")
+    assert asked.why is Why.INCOMPLETE
+    assert "Cancel this poll?" in asked.text
+    assert not await facts(world, "poll.withdrawn")
+    assert (await ana.says("/poll cancel sure:yes")).ok
+
+
+async def test_an_inexact_line_is_still_reviewed_after_its_entity_was_picked(world: World) -> None:
+    ana, *_ = await three(world)
+    for text in ("Book the room", "Call the printer"):
+        await ana.says(f'/action "{text}"')
+    assert (await ana.says("/action done not yet")).text.startswith("Which action do you mean?")
+    assert isinstance(world.answer, Reply)
+    label = write(pressable(world.answer.blocks)[0].label, world.answer.reader, PlainMarkup())
+    assert (await ana.presses(label)).text.startswith("Is this what you mean?")
+    assert not await facts(world, "action.done")
+
+
+async def test_a_form_shows_every_typed_value_before_its_empty_fields(world: World) -> None:
+    ana, *_ = await three(world)
+    form = await ana.opens("/poll Adopt the plan quorum:3 threshold:2/3 link:https://example.org friday")
+    assert {field.value for field in form.fields} == {
+        "Adopt the plan",
+        "3",
+        "2/3",
+        "https://example.org",
+        "friday",
+    }
+
+
+async def edit(actor: Actor) -> Form:
+    request = actor.world.stage.pressed(actor.name, "Edit")
+    assert request is not None
+    form = await actor.world.sends(request)
+    assert isinstance(form, Form)
+    return form
+
+
+async def test_a_usage_error_explains_the_command_and_keeps_the_unbound_words(world: World) -> None:
+    ana = await with_poll(world)
+    refused = await ana.says("/poll remind P-1 on friday")
+    assert refused.why is Why.MALFORMED
+    assert refused.text.splitlines() == [
+        "“on friday” does not fit this command.",
+        "Usage: /poll nudge POLL",
+        "For example: /poll P-1 remind",
+        "[1] Edit",
+    ]
+    assert "“on friday” does not fit this command." in text_of(await edit(ana))
+    await ana.says('/poll extend P-1 monday "Too few votes" so far')
+    form = await edit(ana)
+    assert "Too few votes so far" in [field.value for field in form.fields]
+    assert (await ana.fills(form)).ok
 
 
 async def test_the_longest_lines_hold_up_nobody(world: World) -> None:

@@ -11,7 +11,7 @@ from bot.charter_values import read_ratio
 from bot.feature import Call
 from bot.moments import Ambiguous, Purpose, Unreadable, read_moment
 from bot.moments.zones import day_in, local
-from bot.parse.lists import read_list
+from bot.parse.lists import parse_list
 from bot.parse.tokenizer import join_list
 from bot.refusals import Fault, Refusal
 from bot.text import Code, Text
@@ -162,7 +162,7 @@ def times_as_numbers(call: Call[Session], options: Sequence[str], typed: str) ->
     """An answer to a search for a meeting time, with numbers in the place of dates: `thu 3 dec 14:00, friday maybe`. A
     day alone stands for all its times. Where something is no date of the poll, it is left as it is."""
     items: list[str] = []
-    for item in read_list(typed).items:
+    for item in parse_list(typed):
         date, _, mark = item.rpartition(" ")
         is_marked = is_mark(Method.AVAILABILITY, mark)
         found = [] if item.isdecimal() else _options_at(call, options, date if is_marked else item)

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import re
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from datetime import datetime
@@ -24,7 +23,6 @@ from bot.text.catalog import translate
 from commands.poll import commands
 from commands.poll.asking import charter_limits, edits, mentions, page_forms
 from commands.poll.asking.budgets import must_have_poll_left
-from commands.poll.asking.listed_answers import LETTER, likely_answers, listed_behind, listed_parts
 from commands.poll.asking.repeating import begin, next_times, resumed
 from commands.poll.asking.validate import Draft, draft
 from commands.poll.commands import CameLate, Expire, Open, Start, Tell
@@ -135,16 +133,6 @@ def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
     must_have_poll_left(call)
     like = known.get("like")
     old = {"question": like.question, "options": "\n".join(like.options)} if isinstance(like, Poll) else {}
-    if not old and not known.get("parts") and (known.get("method") or Method.CHOICE).has_options:
-        old["options"] = "\n".join(likely_answers(known.get("question", "")))
-    is_call = form.path == commands.Call.path
-    question, listed = known.get("question", ""), "parts" if is_call else "options"
-    split = None if known.get(listed) else (listed_parts if is_call else listed_behind)(question)
-    if not question and (titled := re.fullmatch(r"(?i)(.+?),? title(?: is|:) (.+)", known.get("parts", ""))):
-        split, listed = (titled[2], titled[1]), "parts"
-    if split:
-        old["question"], old[listed] = split
-        form = form.map_fields(lambda field: replace(field, value="") if field.name in old else field)
     if isinstance(like, Poll) and like.asks_everybody:
         old["parts"] = _written_parts(call.tx, like)
         text = Field("text", Text("Text"), Input.LONG, value=like.text, most=commands.TEXT)
@@ -160,8 +148,6 @@ def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
     def filled(field: Field) -> Field:
         if field.name == "closes" and not field.value:
             return replace(field, value="in 1 week", at=in_a_week(call.at, call.reader.zone), required=True)
-        if field.name == "asks" and "asks" not in call.request.given and re.search(LETTER, question):
-            return replace(field, value=commands.Asks.SIGNATURES.value)
         if form.path == "call" and not rules_of_calls(call).assents:
             field = replace(field, hint=None)  # It says that no reply counts as agreement.
         return replace(field, value=field.value or old.get(field.name, ""))

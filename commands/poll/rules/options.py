@@ -14,7 +14,7 @@ from enum import StrEnum
 from functools import lru_cache
 from typing import Final
 
-from bot.parse.lists import read_list
+from bot.parse.lists import parse_list
 from bot.parse.tokenizer import split_list
 from bot.text.translated import in_all_languages
 from bot.text.vocabulary import answers, one_of, pattern
@@ -160,7 +160,7 @@ def several(options: Sequence[str], typed: str) -> list[str]:
     try:
         return [option(options, part) for part in split_list(typed)]
     except BadChoice:
-        if len(items := read_list(typed).items) > 1:
+        if len(items := parse_list(typed)) > 1:
             return [option(options, item) for item in items]
         if len(words := typed.split()) > 1:
             with suppress(BadChoice):

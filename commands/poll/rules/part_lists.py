@@ -10,7 +10,7 @@ from enum import StrEnum
 from typing import Final
 
 from bot.frozen import frozen
-from bot.parse.lists import read_list
+from bot.parse.lists import parse_list
 from bot.parse.tokenizer import split_list
 
 MOST: Final = 100
@@ -72,9 +72,7 @@ def _items(typed: str) -> Sequence[str]:
     """What may be a part: a row of a table, a paragraph, a line, or an item of a list in one line."""
     lines = [line.strip() for line in typed.strip().splitlines()]
     if len(lines) < 2:
-        if "|" in typed or (read := read_list(typed)).also:
-            return split_list(typed)  # Bars keep their numbers.
-        return read.items
+        return split_list(typed) if "|" in typed else parse_list(typed)  # Bars keep their numbers.
     if all("\t" in line or line.startswith("|") for line in lines if line):
         return _rows([line for line in lines if not _RULE.fullmatch(line)])
     return re.split(r"\n\s*\n", "\n".join(lines)) if "" in lines else lines

@@ -144,9 +144,6 @@ async def test_a_line_that_was_pasted_into_one_option_is_read_whole(town: Town) 
     assert "Answers: Nairobi and Geneva." in posted.text
     assert "You voted **Nairobi**" in (await ana.uses("vote", poll="P-1 nairobi")).text
     assert "“It is near”" in (await ana.uses("vote", poll="P-1", choice='nairobi reason:"It is near"')).text
-    assert (
-        "is already **Nairobi**" in (await ana.uses("vote", poll="Where do we meet", choice="nairobi")).text
-    )
     posted = await ana.uses("poll", question='"Tea" for all?', closes='closes:"tomorrow"')
     assert '**Posted:** "Tea" for all?' in posted.text
     copied = await ana.uses("wg", line="</vote:74> `poll:P-2 choice:yes`")

@@ -42,7 +42,7 @@ async def test_a_refusal_or_a_window_is_answered_as_for_any_other(ana: Somebody)
 
 
 async def test_words_go_where_they_fit_and_a_doubtful_date_has_buttons(ana: Somebody) -> None:
-    posted = await ana.uses("wg", line='poll "Lunch?" Pizza, Sushi ou Soupe')
+    posted = await ana.uses("wg", line='poll "Lunch?" Pizza, Sushi, Soupe')
     assert "Pizza, Sushi and Soupe." in posted.text
     asked = await ana.uses("wg", line='action "Envoyer le rapport" 01/02')
     assert "Do you mean 1 February or 2 January?" in asked.text

@@ -42,7 +42,7 @@ async def test_a_bot_that_outgrows_one_connection_opens_more(
     last = {double.shard_of(guild): guild for guild in double.other_guilds}
     for shard, guild in last.items():
         assert f"Tea{shard} is ready." in await types(town, ana, guild, f"group create Tea{shard}")
-        assert "Posted:" in await types(town, ana, guild, f"poll open Question{shard}?")
+        assert "Posted:" in await types(town, ana, guild, f'poll open "Question{shard}?"')
         assert any(
             each["channel_id"] == guild and f"Question{shard}?" in text_of(each)
             for each in double.messages.values()

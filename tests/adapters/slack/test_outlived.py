@@ -24,7 +24,7 @@ def people(turns: str) -> list[str]:
 async def test_turns_and_actions_outlive_a_kill(slack: Loopback, bot: Bot, deliver: Deliver) -> None:
     ana, ben = (member(slack, deliver, name) for name in ("ana", "ben"))
     await founded(ana, ben)
-    await ana.types('rota create scribe "every tuesday 14:00"')
+    await ana.types('rota create "scribe" "every tuesday 14:00"')
     await ana.types('poll open "Tea?"')
     announced = await card(slack, "Tea?")
     form = await ben.uses("action add", announced)

@@ -11,8 +11,7 @@ from tests.stories.test_appointments import OPENSLIDES
 async def test_people_move_in_stand_vote_and_read_the_result(site: Site) -> None:
     ana = await begun(site)
     await ana.says("/group set public:yes address:harmattan")
-    window = await ana.opens(f"/member import {OPENSLIDES}")
-    preview = (await ana.fills(window, list=window.fields[0].value)).text
+    preview = (await ana.says(f"/member import {OPENSLIDES}")).text
     assert "Kaja Petersen (coordinator, Pano)" in preview
     assert "The account of Old Account is deactivated." in preview
     await ana.presses("Send invitations")

@@ -1,0 +1,155 @@
+"""Recognition of typed values: whether a phrase is an id, a date, a mention and so on.
+
+Matching only decides which parameter takes a phrase. `values` converts it afterwards.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from typing import Final
+
+from bot.commands import Choice, Moment, Parsed, Record, Syntax
+from bot.moments.checks import SINCE, are_two_rhythms, either, is_date, is_rhythm, is_time
+from bot.moments.lengths import is_duration
+from bot.moments.moves import is_move
+from bot.moments.periods import Period, read_period
+from bot.parse.date_ranges import read_range
+from bot.parse.lists import parse_list
+from bot.parse.spec import Param
+from bot.parse.tokenizer import LETTERED_ID, SEPARATORS, Token, is_quoted_text, join_tokens
+from bot.parse.values import says_yes
+from bot.text.vocabulary import one_of, pattern
+
+ME: Final = one_of("me myself")
+MAX_VALUE_WORDS: Final = 11
+"""The longest date has this many words: `el martes 15 de diciembre a las 10 de la mañana`."""
+_AND: Final = one_of("and &")
+_MENTION: Final = re.compile(r"@[^\s,;?!:'’]+|<[@!][^\s>]+>")
+_LINK: Final = re.compile(r"<?https?://\S+")
+_TRAILING: Final = f" :{SEPARATORS}"
+"""Punctuation that may follow a value without belonging to it: `@chloe: book the room`."""
+
+
+def is_id(token: Token) -> bool:
+    """Return whether a token is a short id. In quotes an id needs its hyphen, because `"Q4"` is a text."""
+    is_candidate = not token.name and ("-" in token.value or not token.is_quoted)
+    return is_candidate and LETTERED_ID.fullmatch(token.value.rstrip(_TRAILING)) is not None
+
+
+def is_mention(word: str) -> bool:
+    """Return whether a word mentions a user or a user group."""
+    return _MENTION.fullmatch(word.rstrip(_TRAILING)) is not None
+
+
+def can_enumerate(token: Token) -> bool:
+    """Return whether a token can be part of an enumeration of people or ids, which may have any length."""
+    return is_id(token) or _is_person(token.raw) or _is_conjunction(token.raw)
+
+
+def match_value(param: Param, tokens: Sequence[Token], *, is_named: bool = False) -> str | None:
+    """Return the tokens as an argument for a parameter, or None if they are not a value of its type.
+
+    Args:
+        param: The parameter whose syntax applies.
+        tokens: Unquoted words, or a single quoted text.
+        is_named: Whether the parameter's name precedes them.
+    """
+    if any(token.is_quoted for token in tokens) and not is_quoted_text(tokens):
+        return None
+    phrase, kind = join_tokens(tokens).rstrip(_TRAILING), param.kind
+    if isinstance(kind, Choice):
+        items = parse_list(phrase) if kind.several else (phrase,)
+        if items and all(kind.meant(item) is not None for item in items):
+            return phrase
+    if param.syntax is Syntax.PEOPLE:
+        return _match_people(phrase.split())
+    if isinstance(kind, Record):
+        return _match_ids(kind, tokens)
+    if is_id(tokens[0]) and not is_named:
+        return None  # An id is never the beginning of another value.
+    if param.is_date:
+        return phrase if _is_date_value(param, phrase, is_named=is_named) else None
+    return phrase if _is_simple_value(param, phrase) else None
+
+
+def _is_person(word: str) -> bool:
+    return is_mention(word) or word.rstrip(_TRAILING).casefold() in ME
+
+
+def _is_conjunction(word: str) -> bool:
+    return word == "," or word.casefold() in _AND
+
+
+def _match_people(words: Sequence[str]) -> str | None:
+    """Match `@ben, @cleo and me`."""
+    if not (words and _is_person(words[0]) and _is_person(words[-1])):
+        return None
+    names = [word for word in words if not _is_conjunction(word)]
+    return ", ".join(name.rstrip(_TRAILING) for name in names) if all(map(_is_person, names)) else None
+
+
+def _match_ids(kind: Record, tokens: Sequence[Token]) -> str | None:
+    """Match `A-1`, or several ids with the same letter: `A-1, A-2 and A-3`."""
+    if not (is_id(tokens[0]) and is_id(tokens[-1])):
+        return None
+    tokens = [token for token in tokens if not _is_conjunction(token.raw)]
+    letter = kind.letter or tokens[0].value[0].upper()
+    if not all(is_id(token) and token.value[0].upper() == letter for token in tokens):
+        return None
+    return ", ".join(token.value.rstrip(_TRAILING) for token in tokens)
+
+
+def _is_date_value(param: Param, phrase: str, *, is_named: bool) -> bool:
+    kind = param.kind
+    if param.range_start and read_range(phrase, periods=True):
+        return True
+    if not is_named and phrase.partition(" ")[0].casefold() in SINCE:
+        return False  # `from monday` is a beginning, and a beginning needs its name.
+    if param.syntax is Syntax.RECURRENCE:  # Where a recurrence is expected, `monday` means every Monday.
+        return is_rhythm(phrase) or ((param.required or is_named) and _is_parsable(param, phrase))
+    if not isinstance(kind, Moment):
+        return is_time(phrase)
+    if kind.several and is_duration(phrase):
+        return False  # In `meet 30 min tomorrow 11:00` it is the duration.
+    return bool(
+        is_date(phrase)
+        or (kind.moves and is_move(phrase))
+        or (kind.several and split_times(phrase))
+        or (kind.lasts and is_rhythm(phrase))
+    )
+
+
+def _is_simple_value(param: Param, phrase: str) -> bool:
+    match param.syntax:
+        case Syntax.FLAG:
+            return says_yes(phrase) is not None
+        case Syntax.DURATION:
+            return is_duration(phrase)
+        case Syntax.NUMBER:
+            return phrase.isdecimal()
+        case Syntax.LINK:
+            return _LINK.fullmatch(phrase) is not None
+        case Syntax.NAME:
+            return len(phrase.split()) == 1
+        case Syntax.KEYWORD:
+            return _is_parsable(param, phrase)
+        case _:
+            return False
+
+
+def _is_parsable(param: Param, phrase: str) -> bool:
+    assert isinstance(param.kind, Parsed)
+    try:
+        param.kind.read(phrase)
+    except ValueError:
+        return False
+    return True
+
+
+def split_times(phrase: str) -> tuple[str, ...]:
+    """Return the times in a list such as `monday 9:00, 14:00 or friday 10:00`, or () if an item is not a time."""
+    if (period := read_period(phrase)) and not are_two_rhythms(period.start):
+        return tuple(str(Period(start, period.minutes)) for start in either(period.start)) or (phrase,)
+    items = parse_list(pattern(r",? {or} ").sub(", ", phrase))
+    return items if all(map(read_period, items)) else ()

@@ -1,0 +1,201 @@
+"""Step 1 of the engine: a line, a button click or a form submission becomes a command with its arguments."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
+from typing import Any, Final, Generic
+
+from bot.boundary import Door, Request, Suggestion
+from bot.feature import Handler, Registry
+from bot.frozen import frozen
+from bot.offers import PICK, PICKED
+from bot.parse import token
+from bot.parse.binder import bind
+from bot.parse.command_finder import ROOT, CommandFinder, CommandMatch
+from bot.parse.error_replies import unknown_command
+from bot.parse.languages import TypedLanguages
+from bot.parse.spec import CONTROL_VALUES, INEXACT, SURE, UNBOUND, WINDOW, Spec, spec_of
+from bot.parse.tokenizer import LETTERED_ID, MAX_LINE_LENGTH, UnclosedQuoteError, join_raw, part_of, tokenize
+from bot.parse.usage import make_excess_error, make_unbound_error
+from bot.parse.values import convert, is_undo, visible
+from bot.ports import T
+from bot.refusals import Fault, Refusal, Why
+from bot.rights import can_see
+from bot.text import Text
+
+_MAX_BATCH_SIZE: Final = 20
+"""The number of entities that one line may change."""
+_INLINE_CODE: Final = re.compile(rf"^(\s*/?(?:{ROOT}\s+)?/?[a-z]*\s*)`([^`]+)`\s*$")
+"""A line that was copied together with its backticks."""
+
+
+@frozen
+class PreparedCommand(Generic[T]):
+    """A parsed request. Dates, people and entities are not resolved yet, because that needs the database."""
+
+    request: Request
+    signature: Spec
+    handler: Handler[T]
+    arguments: Mapping[str, str]
+    """What was typed or selected, by parameter name."""
+    values: Mapping[str, Any]
+    """The converted arguments, by attribute."""
+    missing: tuple[str, ...]
+    """The names of required parameters without an argument."""
+    errors: tuple[Fault, ...]
+    unbound: str = ""
+    """The words that no parameter took. They are the subject of the first error."""
+    is_exact: bool = True
+    """False if the user has to review the arguments before the command is executed."""
+    wants_form: bool = False
+    """The user asked for the form, as with **Edit**."""
+    candidates: Sequence[Suggestion] = ()
+    """The entities that an omitted id may mean, if there are several."""
+    has_inferred_id: bool = False
+    """The id was omitted, and the engine supplied the only possible one."""
+    batch: Sequence[PreparedCommand[T]] = ()
+    """The same command for further ids: `action done A-1 A-2`."""
+
+    @property
+    def needs_form(self) -> bool:
+        """Whether the form opens instead of the command being executed."""
+        return self.wants_form or (not self.errors and (bool(self.missing) or not self.is_exact))
+
+    @property
+    def needs_confirmation(self) -> bool:
+        """Whether the user must confirm first. A form asks the same question itself."""
+        if (
+            self.wants_form
+            or self.errors
+            or not self.is_exact
+            or self.values.get(SURE)
+            or is_undo(self.request)
+        ):
+            return False
+        command = self.signature.command
+        if self.batch and command.ends:
+            return True
+        is_implicit = self.has_inferred_id or self.request.door is Door.PRESS
+        return command.asks is not None and (command.always_asks or is_implicit)
+
+    @property
+    def is_card_click(self) -> bool:
+        """Whether it is a click on a channel message that changes something. Votes take this fastest path."""
+        request = self.request
+        is_in_channel = not (request.where.is_private or request.on_answer)
+        return request.door is Door.PRESS and not self.signature.command.reads and is_in_channel
+
+
+class CommandParser(Generic[T]):
+    """The parser for all commands of a registry. It never touches the database."""
+
+    def __init__(self, registry: Registry[T]) -> None:
+        self._handlers = registry.commands
+        self.signatures = {path: spec_of(handler.command) for path, handler in registry.commands.items()}
+        self.user_group_paths = [
+            path.split()
+            for path, signature in self.signatures.items()
+            if any(param.takes_user_group for param in signature.params)
+        ]
+        """The words in the paths of the commands that accept a user group."""
+        self.languages = TypedLanguages()
+        self._finder = CommandFinder(self.signatures, registry.letters)
+
+    def parse(self, request: Request) -> PreparedCommand[T]:
+        """Parse a request. Invalid arguments are collected in the result.
+
+        Raises:
+            Refusal: The request names no command, or its line cannot be tokenized.
+        """
+        if request.path == PICK:
+            request = unpack_menu_choice(request)
+        if request.door is not Door.PRESS:  # Button payloads are always in English.
+            self.languages.read(request)
+        prepared = self._parse_line(request) if request.line else self._parse_arguments(request)
+        if not can_see(prepared.signature.command.right, request.who):
+            raise unknown_command(request.path)
+        return _expand_batch(prepared)
+
+    def find_command(self, line: str) -> CommandMatch:
+        """Return the command that a line names, with its remaining tokens.
+
+        Raises:
+            Refusal: The line is too long, has an unclosed quote, or names no command.
+        """
+        if len(line) > MAX_LINE_LENGTH:
+            raise Refusal(Text("This is too long to be read. Please shorten it."), Why.MALFORMED)
+        line = _INLINE_CODE.sub(r"\1\2", visible(line)) if "`" in line else visible(line)
+        try:
+            return self._finder.find_command(tokenize(line.lstrip().removeprefix("/")))
+        except UnclosedQuoteError as error:
+            text = Text(
+                "A quote was opened and not closed, before “{start}”. Please close it.", start=error.excerpt
+            )
+            raise Refusal(text, Why.MALFORMED) from error
+
+    def _parse_line(self, request: Request) -> PreparedCommand[T]:
+        match = self.find_command(request.line)
+        signature, binding = match.signature, bind(match.signature, match.tokens)
+        prepared = prepare_command(request, self._handlers[signature.path], binding.arguments)
+        if binding.unbound:
+            errors = (make_unbound_error(signature, binding.unbound), *prepared.errors)
+            prepared = replace(prepared, errors=errors, unbound=join_raw(binding.unbound))
+        return prepared if binding.is_exact else replace(prepared, is_exact=False)
+
+    def _parse_arguments(self, request: Request) -> PreparedCommand[T]:
+        if request.path not in self._handlers:
+            raise unknown_command(request.path)
+        return prepare_command(request, self._handlers[request.path], request.given)
+
+
+def prepare_command(request: Request, handler: Handler[T], given: Mapping[str, str]) -> PreparedCommand[T]:
+    """Convert named arguments, and apply the control values among them."""
+    signature = spec_of(handler.command)
+    arguments = {name: value for name, value in given.items() if name not in CONTROL_VALUES}
+    values, missing, errors = convert(signature, arguments)
+    if UNBOUND in given:
+        errors = (make_excess_error(given[UNBOUND]), *errors)
+    is_exact, wants_form = not given.get(INEXACT), bool(given.get(WINDOW))
+    return PreparedCommand(
+        request, signature, handler, arguments, values, missing, errors, "", is_exact, wants_form
+    )
+
+
+def unpack_menu_choice(request: Request) -> Request:
+    """Turn a choice from a menu of commands into a click on that command's button.
+
+    Raises:
+        Refusal: The choice is not a valid button payload.
+    """
+    try:
+        path, given = token.unpack(request.given.get(PICKED, ""))
+    except ValueError as error:
+        raise unknown_command(PICK) from error
+    return replace(request, path=path, given=given)
+
+
+def _expand_batch(prepared: PreparedCommand[T]) -> PreparedCommand[T]:
+    """Turn a complete command with several ids into one command for each, in the order of their numbers."""
+    param = prepared.signature.entity_param
+    if (
+        param is None
+        or ", " not in prepared.arguments.get(param.name, "")
+        or getattr(param.kind, "several", False)
+    ):
+        return prepared
+    ids = prepared.arguments[param.name].split(", ")
+    is_complete = not (prepared.needs_form or prepared.errors or prepared.signature.command.reads)
+    if not (is_complete and len(ids) <= _MAX_BATCH_SIZE and all(map(LETTERED_ID.fullmatch, ids))):
+        return prepared
+    first, *others = (
+        prepare_command(prepared.request, prepared.handler, {**prepared.arguments, param.name: short_id})
+        for short_id in sorted(ids, key=_get_sort_key)
+    )
+    return replace(first, batch=others)
+
+
+def _get_sort_key(short_id: str) -> tuple[int, ...]:
+    number, item = part_of(short_id, short_id[0].casefold())
+    return number, *map(int, filter(None, item.split(".")))

@@ -1,0 +1,112 @@
+"""Sentences: the only lines whose text needs no quotes, because keywords and a date mark its ends.
+
+A command declares them as templates (`Command.sentences`), such as `{who} to {text} by {due}`.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Final
+
+from bot.commands import Syntax
+from bot.moments.checks import BOUNDS, is_time
+from bot.parse.matchers import MAX_VALUE_WORDS, match_value
+from bot.parse.spec import Param, Spec
+from bot.parse.tokenizer import Token, is_quoted_text, join_raw, join_tokens, tokenize
+from bot.text.catalog import folded
+from bot.text.vocabulary import list_sentence_words
+
+_MAX_TEXT_WORDS: Final = 40
+_PREPOSITIONS: Final = BOUNDS | {"of", "about", "for"}
+"""A date that follows one of these may belong to the text: `prepare for thursday`."""
+_ELISION: Final = re.compile(r"(\w['’])(\w.*)")
+
+Element = Param | str
+"""A part of a template: a parameter or a keyword."""
+
+
+def match_sentence(
+    signature: Spec, tokens: Sequence[Token], named: Mapping[str, str]
+) -> tuple[dict[str, str], bool] | None:
+    """Match the unnamed tokens of a line against the command's sentences.
+
+    Args:
+        signature: The command.
+        tokens: The tokens that belong to no `name:value`.
+        named: The arguments that were given by name. A template may demand one: `to:me`.
+
+    Returns:
+        The arguments and whether they are exact, or None if no template matches. They are not exact if the text
+        contains a mention or another date.
+    """
+    for template in signature.command.sentences:
+        conditions = {token.name: token.value for token in tokenize(template) if token.name}
+        words = [word for word in template.split() if ":" not in word]
+        elements = [signature.by_name[word[1:-1]] if word.startswith("{") else word for word in words]
+        if not conditions.items() <= named.items() or any(f"{{{name}}}" in words for name in named):
+            continue
+        for spans in _match_elements(elements, tokens):
+            arguments = {
+                param.name: match_value(param, span) or join_tokens(span) for param, span in spans.items()
+            }
+            return arguments, _is_exact(spans, elements)
+    return None
+
+
+def _is_text(element: Element) -> bool:
+    return isinstance(element, Param) and element.syntax is Syntax.TEXT
+
+
+def _match_elements(
+    elements: Sequence[Element], tokens: Sequence[Token]
+) -> Iterator[dict[Param, Sequence[Token]]]:
+    """Yield each way to divide the tokens, working from both ends towards the text, longest values first."""
+    first, last = elements[0], elements[-1]
+    if len(elements) == 1:
+        assert isinstance(first, Param)
+        if is_quoted_text(tokens) or (tokens and not any(token.is_quoted for token in tokens)):
+            yield {first: tokens}
+        return
+    at_start = not _is_text(first)
+    element, others = (first, elements[1:]) if at_start else (last, elements[:-1])
+    if at_start and isinstance(element, str):
+        tokens = _split_elision(tokens)
+    for length in range(min(len(tokens) - 1, MAX_VALUE_WORDS), 0, -1):
+        span, rest = (tokens[:length], tokens[length:]) if at_start else (tokens[-length:], tokens[:-length])
+        if isinstance(element, Param):
+            if match_value(element, span):
+                yield from ({element: span, **spans} for spans in _match_elements(others, rest))
+        elif folded(join_raw(span)).replace("’", "'") in list_sentence_words(element):
+            yield from _match_elements(others, rest)
+
+
+def _split_elision(tokens: Sequence[Token]) -> Sequence[Token]:
+    """Separate a keyword from the word that it is joined to: the French `d'appeler`."""
+    match = _ELISION.fullmatch(tokens[0].raw) if tokens else None
+    if match is None:
+        return tokens
+    return [Token(match[1], match[1]), Token(match[2], match[2], gap=""), *tokens[1:]]
+
+
+def _is_exact(spans: Mapping[Param, Sequence[Token]], elements: Sequence[Element]) -> bool:
+    param = next(filter(_is_text, spans))
+    position, text = elements.index(param), spans[param]
+    if is_quoted_text(text):
+        return True
+    following = elements[position + 1 :][:1]
+    boundary = [text[-1], *(spans[element][0] for element in following if isinstance(element, Param))]
+    return (
+        len(text) <= _MAX_TEXT_WORDS
+        and not any(token.raw.casefold() in _PREPOSITIONS for token in boundary)
+        and not any("@" in token.raw for token in text)
+        and not _contains_date(text)
+    )
+
+
+def _contains_date(tokens: Sequence[Token]) -> bool:
+    return any(
+        is_time(join_raw(tokens[start:end]).rstrip(",;:"))
+        for start in range(len(tokens))
+        for end in range(start + 1, min(start + MAX_VALUE_WORDS, len(tokens)) + 1)
+    )
