@@ -2,7 +2,7 @@
 
 The clock, the zone and the language come in as arguments. What is common in two ways is :class:`Ambiguous`, and names
 both. What cannot be read is :class:`Unreadable`. Capitals, accents and commas do not matter, nor do kind words around a
-moment. A misspelt word is taken for the known one that it looks like; "tursday" looks like two.
+moment. A phrase is read completely or not at all, and typos are not corrected.
 
 What the words mean (each line is tested):
 

@@ -18,7 +18,7 @@ _DAY: Final = 24 * 60
 
 def in_units(typed: str) -> tuple[str, ...]:
     """The same with English units, by each language that reads it: `90 min` for `hora y media`."""
-    found = (phrase for language in reading() for phrase in terms(fold(typed), language))
+    found = filter(None, (terms(fold(typed), language) for language in reading()))
     return tuple(re.sub(r"\b\d+/(?=\d+ day)", "", phrase) for phrase in found)  # Here, "15 días" are 15.
 
 

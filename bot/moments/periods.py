@@ -20,15 +20,12 @@ _HOURS: Final = (
     rf"(?:(?<!\S)(?:{{from}}|{{of}}|{{since}}|{{between}}) )?(?<![\d:./+-]){_CLOCK}"
     rf"(?: ?- ?| (?:{{to}}|{{through}}|{{until}}|till?|{{and}}) )(?:(?:上午|下午|晚上|中午) )?{_CLOCK}(?![\w:./-])"
 )
-_TYPED_HOUR: Final = r"\d\d?(?:[:.]\d\d(?: ?[ap]m)?| ?[ap]m)"
 _PASTED: Final = (
     (r"[⋅·•|]", " "),
     (r"(?<=\d) ?[~～] ?(?=\d)", "-"),
     (r"(?i)(?<=\w) \(\d\d?(?::\d\d| ?[ap]m)[^()]*\)?$", ""),  # The same hour elsewhere: "(9am EST)"
-    (rf"(?i)(?<!\S){_TYPED_HOUR}(?:,? (?:sorry|oops|i mean|make that))+,? (?={_TYPED_HOUR})", ""),
-    (rf"(?i)(?<=[\dm]),? not {_TYPED_HOUR}$", ""),
 )
-"""What calendars write around a date, and an hour that people take back: "2pm, sorry, 3pm"."""
+"""What calendars write around a date."""
 _LENGTH_LAST: Final = r" for \d+ ?[a-z]+$"
 """The grammar of dates would add it to the date."""
 _UNTIL_NOON: Final = r"(?:(?:\d|[ap]m) ?- ?|(?::\d\d|[ap]m) to )(?:noon|midday|midnight)\b"

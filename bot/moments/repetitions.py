@@ -88,6 +88,9 @@ _EDGES: Final = {"begin": 1, "mid": 15, "end": LAST}
 """Days of a month."""
 _LISTED: Final = rf"\b\d+ times (?:every )?(day|week|month)\b(?=.* and |.* {WEEKDAY} {WEEKDAY}\b)"
 """How often, where the days or hours follow: "twice a week, on mon and thu"."""
+_END: Final = r"\bevery .*\bby\b"
+"""The term "by" stands for "until" and "for", too: `daily until friday`, `every monday for 3 weeks`. Only
+the word itself names a deadline within each period: `every friday by 17:00`."""
 _COUNTED: Final = r"\b(?:\d+ )?times\b"
 
 
@@ -97,19 +100,17 @@ def read(typed: str, zone: str = "") -> Rule:
     if re.match(_RULE, typed):
         return parsed(typed)
     folded = fold(typed)
-    for slips in (False, True):
-        for language in reading():
-            meant: dict[Rule, None] = {}
-            for phrase in terms(folded, language, slips=slips):
-                phrase = re.sub(_LISTED, r"every \1", phrase.replace("eod", "cob"))
-                _explain(typed, phrase)
-                parts, groups = _Parts(weekend(zone)), split(phrase, _PATTERNS)
-                if groups and all(_take(parts, given) for given in groups):
-                    meant |= dict.fromkeys(checked(rule) for rule in _rules(parts))
+    for is_expected, language in product((False, True), reading()):
+        phrase = terms(folded, language, is_expected=is_expected)
+        phrase = re.sub(_LISTED, r"every \1", phrase.replace("eod", "cob"))
+        _explain(typed, phrase)
+        parts, groups = _Parts(weekend(zone)), split(phrase, _PATTERNS)
+        if groups and all(_take(parts, given) for given in groups):
+            meant = [*dict.fromkeys(checked(rule) for rule in _rules(parts))]
             if len(meant) > 1:
-                raise _unclear(typed, *list(meant)[:2])
-            for rule in meant:
-                return rule
+                raise _unclear(typed, *meant[:2])
+            if meant:
+                return meant[0]
     return _in_zone(typed, zone)
 
 
@@ -133,6 +134,10 @@ def _explain(typed: str, phrase: str) -> None:
                     Code(Text("every 2 weeks")), Code(Text("every mon and thu")), Code(Text("every 2 months"))
                 ),
             )
+        )
+    if re.search(_END, phrase) and "by" not in typed.casefold().split():
+        raise Misread(
+            Text("A recurrence cannot have an end. Leave it out, and cancel the series when it is over.")
         )
     if re.search(_COUNTED, phrase):
         raise Misread(

@@ -6,11 +6,8 @@ import re
 import unicodedata
 from collections.abc import Iterable, Mapping, Sequence
 from functools import cache
-from itertools import product
-from math import prod
 from typing import Final
 
-from bot.moments.slips import cured, known_words
 from bot.moments.values import LONGEST
 from bot.moments.words import WEEKDAYS, Table, table
 from bot.text.vocabulary import reading
@@ -120,7 +117,6 @@ _ASIDE: Final = r"""(?x)(?<=[a-z]) (?: :(?=\ ) | \ ?[-/;|>]+\ (?=\d) )
       | ["«»“”] | [\u2190-\u2bff\U0001f000-\U0001faff]
       | (?: \ [:;]-? | \ \.+ | \.\.+ | \?+ )$ """
 """Signs around a moment: "due: friday?", "friday :)"."""
-_MOST_READINGS: Final = 4
 
 
 def fold(text: str) -> str:
@@ -190,30 +186,27 @@ def _in_figures(found: re.Match[str]) -> str:
     return "".join(str(_FIGURES_IN_WORDS.index(each) - 1) for each in figures) + (found["ending"] or "")
 
 
-def terms(folded: str, language: str, *, slips: bool = False) -> tuple[str, ...]:
-    """A folded text in terms of the grammar. Nothing when it has a word that this language does not know.
+def terms(folded: str, language: str, *, is_expected: bool = False) -> str:
+    """Translate a folded text into the terms of the grammar, or return "" if the language does not know a word.
 
-    With `slips`, a misspelt word is taken for the known one that it looks like. If it looks like several, each gives a
-    reading. Then a moment was asked for, and more words and figures are known."""
+    Args:
+        folded: The result of `fold`.
+        language: The language to read it in.
+        is_expected: Whether a date was asked for. Then more words and figures are accepted.
+    """
     ways = table(language)
-    spellings = ways.answers if slips else ways.spellings
-    if slips and not ways.month_first:
+    spellings = ways.answers if is_expected else ways.spellings
+    if is_expected and not ways.month_first:
         folded = re.sub(r"^(\d\d?)-(\d\d?)$", r"\1/\2", folded)
     if ways.dashes_are_hours:
         folded = re.sub(rf"(?<={_LETTER} )([01]?\d|2[0-3])-([0-5]\d)$", r"\1:\2", folded)
-    if slips and ways.month_leads:  # 12.15 is a day in Chinese, and 15.30 an hour.
+    if is_expected and ways.month_leads:  # 12.15 is a day in Chinese, and 15.30 an hour.
         folded = re.sub(r"^(1[0-2]|0?[1-9])\.([12]\d|3[01]|0?[1-9])$", r"\1/\2", folded)
-    words = _pieces((re.sub(_ASIDE, " ", folded) if slips else folded).replace("'", " "), spellings, ways)
-    if not words:
-        return ()
-    known = known_words(language)
-    choices = [
-        cured(word, language) if slips and word.isalpha() and word not in known else (word,) for word in words
-    ]
-    if prod(map(len, choices)) > _MOST_READINGS:
-        return ()
-    readings = (_translated(" ".join(chosen).split(), spellings, ways) for chosen in product(*choices))
-    return tuple(dict.fromkeys(_rewritten(text, ways, slips=slips) for text in readings if text))
+    words = _pieces(
+        (re.sub(_ASIDE, " ", folded) if is_expected else folded).replace("'", " "), spellings, ways
+    )
+    text = _translated(words, spellings, ways) if words else ""
+    return _rewritten(text, ways, is_expected=is_expected) if text else ""
 
 
 def _translated(words: Sequence[str], spellings: Mapping[str, str], ways: Table) -> str:
@@ -246,7 +239,7 @@ def _is_ordinal(word: str, ways: Table) -> bool:
     return ordinal is not None and ordinal[2] in ways.ordinals
 
 
-def _rewritten(text: str, ways: Table, *, slips: bool) -> str:
+def _rewritten(text: str, ways: Table, *, is_expected: bool) -> str:
     if text.isalpha():
         return text  # One term has nothing beside it.
     if ways.before_follows and text.endswith(" before"):
@@ -258,7 +251,7 @@ def _rewritten(text: str, ways: Table, *, slips: bool) -> str:
         text = re.sub(rf"(\b{WEEKDAY} \d\d?\.(?:0\d|1[0-2]|[1-9]))(?= (?:at )?\d\d?(?::|$))", r"\1.", text)
     following = _FOLLOWING if ways.adjectives_follow else ()
     weeks = _BESIDE_WEEKDAY if re.search(_ANY_WEEKDAY, text) else ()
-    for pattern, instead in _rules(_REWRITTEN, following, weeks, _FIGURES if slips else ()):
+    for pattern, instead in _rules(_REWRITTEN, following, weeks, _FIGURES if is_expected else ()):
         text = pattern.sub(instead, text)
     return text
 

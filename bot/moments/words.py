@@ -193,10 +193,6 @@ ENGLISH_ORDINALS: Final = (
 ENGLISH_TENS: Final = "20 twenty, 30 thirty, 40 forty, 50 fifty, 60 sixty, 70 seventy, 80 eighty, 90 ninety"
 
 ENGLISH_SINCE: Final = "from, since, starting, starting from, starting on, as of"
-ENGLISH_NO_SLIPS: Final = (
-    "alternative amy chose closed closer demand easier eastern fer form forth god goo goods her hit launch match minds "
-    "mouth net novel pay pre sam seen set sir starts stars teeth there threw thus tie too tree"
-)
 
 
 _SWITCHES: Final = (
@@ -219,8 +215,6 @@ class Table:
     """Words before the moment at which something begins, and what is left of them."""
     before_zone: frozenset[str]
     """What may stand between an hour and the place whose clocks show it."""
-    no_slips: frozenset[str]
-    """Common words that look like slips and are none."""
     repeats: frozenset[str]
     """Words with which a rhythm may begin where it could be a text as well."""
     longest: int
@@ -276,7 +270,6 @@ def table(language: str) -> Table:
         ordinals=_plain_words(grammar.get("ordinals", "")),
         since={plain(words): left for words, left in grammar.get("since", {}).items()},
         before_zone=_plain_words(grammar.get("before_zone", "")),
-        no_slips=_plain_words(grammar.get("no_slips", "")),
         repeats=_plain_words(grammar.get("repeats", "")),
         apart=grammar.get("apart", {}),
         prefixes=grammar.get("prefixes", ""),
@@ -300,7 +293,6 @@ def _english() -> Table:
         ordinals=frozenset(("st", "nd", "rd", "th")),
         since=dict.fromkeys(ENGLISH_SINCE.split(", "), ""),
         before_zone=frozenset(("in",)),
-        no_slips=frozenset(ENGLISH_NO_SLIPS.split()),
         repeats=frozenset(("every",)),
         month_first=True,
         bare_hours=True,

@@ -14,7 +14,7 @@ from bot.commands import Moment
 from bot.feature import Call
 from bot.frozen import frozen
 from bot.moments import Ambiguous, NoSuchDay, Purpose, Reading, Unreadable, read_moment
-from bot.moments.checks import either, is_date, is_rhythm, lacks_day, without_pm
+from bot.moments.checks import either, is_date, is_rhythm, lacks_day
 from bot.moments.lengths import in_units, is_duration
 from bot.moments.moves import Move
 from bot.moments.periods import Period, read_period
@@ -65,8 +65,6 @@ def moment_in(typed: str, reader: Reader, now: datetime, purpose: Purpose) -> da
     except NoSuchDay as missing:
         raise BadValue(no_such_day(typed)) from missing
     except Unreadable as unread:
-        if meant := without_pm(typed):
-            raise BadValue(Text("Do you mean {day}?", day=meant), ((verbatim(meant), meant),)) from unread
         example = Code(Text("friday 15:00"))
         text = Text("I do not understand the date “{typed}”. Try {example}.", typed=typed, example=example)
         raise BadValue(text) from unread

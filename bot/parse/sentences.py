@@ -10,7 +10,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Final
 
 from bot.commands import Syntax
-from bot.moments.checks import BOUNDS, is_time
+from bot.moments.checks import BOUNDS, is_time, resembles_date_word
 from bot.parse.matchers import MAX_VALUE_WORDS, match_value
 from bot.parse.spec import Param, Spec
 from bot.parse.tokenizer import Token, is_quoted_text, join_raw, join_tokens, tokenize
@@ -99,6 +99,7 @@ def _is_exact(spans: Mapping[Param, Sequence[Token]], elements: Sequence[Element
     return (
         len(text) <= _MAX_TEXT_WORDS
         and not any(token.raw.casefold() in _PREPOSITIONS for token in boundary)
+        and not (len(boundary) > 1 and resembles_date_word(text[-1].raw))  # `to call Ben tomorow 3pm`
         and not any("@" in token.raw for token in text)
         and not _contains_date(text)
     )

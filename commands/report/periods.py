@@ -144,7 +144,7 @@ def _read_one(typed: str, today: date, latest: date) -> Period:
             int(iso["year"]), iso["quarter"], "", int(iso["month"]) if iso["month"] else None, iso["day"]
         )
     for language in known():
-        for phrase in terms(fold(typed), language):
+        if phrase := terms(fold(typed), language):
             phrase = re.sub(r"\b(?:the|of) ", "", phrase)
             if near := re.fullmatch(r"(this|last|next) (\d\d? )?(month|quarter|semester|year)", phrase):
                 back, length = ("next", "this", "last").index(near[1]) - 1, _LENGTHS[near[3]]

@@ -287,17 +287,6 @@ AS_PEOPLE_WRITE = {
     "vendredi 17h heure de l'Est": "Fri 2026-11-27 17:00",
 }
 
-SLIPS = {
-    "evry 2 weks": None,
-    "in 2 weks": "Sat 2026-12-05 09:00",
-    "in 3 workng days": "Wed 2026-11-25 23:59",
-    "nextweek firday": "Fri 2026-11-27 23:59",
-    "jeudi prochian": "Thu 2026-11-26 23:59",
-    "later": None,
-    "before the launch": None,
-    "match": None,
-}
-
 
 @each_row(
     ("text", "expected"),
@@ -411,13 +400,12 @@ def test_what_means_nothing_or_one_thing_only(text: str, expected: str) -> None:
     assert shown(read(text)) == expected
 
 
-@pytest.mark.parametrize(("text", "expected"), SLIPS.items())
-def test_slips_and_words_that_are_none(text: str, expected: str | None) -> None:
-    if expected:
-        assert shown(read(text)) == expected
-    else:
-        with pytest.raises(Unreadable):
-            read(text)
+@pytest.mark.parametrize(
+    "text", each("in 2 weks | nextweek firday | jeudi prochian | later | before the launch")
+)
+def test_typos_and_other_words_are_refused(text: str) -> None:
+    with pytest.raises(Unreadable):
+        read(text)
 
 
 @pytest.mark.parametrize(
@@ -426,7 +414,7 @@ def test_slips_and_words_that_are_none(text: str, expected: str | None) -> None:
 )
 def test_in_a_text_only_what_is_surely_a_moment_is_one(text: str) -> None:
     with pytest.raises(Unreadable):
-        read_moment(text, now=NOW, zone=BERLIN, slips=False)
+        read_moment(text, now=NOW, zone=BERLIN, is_expected=False)
 
 
 @pytest.mark.parametrize("table", TABLES, ids=lambda table: table.stem)
@@ -551,7 +539,6 @@ def test_what_is_no_moment_is_unreadable(text: str) -> None:
         ("12:00 in the morning", ["2026-11-21 12:00", "2026-11-22 00:00"]),
         ("tomorrow 3:30", ["2026-11-22 03:30", "2026-11-22 15:30"]),
         ("demain à 3h", ["2026-11-22 03:00", "2026-11-22 15:00"]),
-        ("tursday", ["2026-11-26", "2026-11-24"]),
         ("in 3 days 17h", ["2026-11-24 17:00", "2026-11-25 02:00"]),
         ("tomorrow, monday", ["2026-11-23", "2026-11-22"]),
         ("d'ici 10h", ["in 10 h", "2026-11-21 10:00"]),

@@ -68,7 +68,7 @@ UNDERSTOOD = {
     "FREQ=WEEKLY;INTERVAL=2;BYDAY=TU;BYHOUR=14;BYMINUTE=0": (
         "every other tuesday 14:00 | every 2 weeks on tuesday 14:00 | tuesdays every 2 weeks 14:00"
         "| fortnightly on tuesday 14:00 | un mardi sur deux à 14h | tous les deux mardis à 14h"
-        "| aux deux semaines le mardi 14h | tous les 15 jours le mardi à 14h | evry other tusday 2pm"
+        "| aux deux semaines le mardi 14h | tous les 15 jours le mardi à 14h"
     ),
     "FREQ=WEEKLY;INTERVAL=2;BYDAY=MO,TH;BYHOUR=10;BYMINUTE=0": (
         "every 2 weeks on mon and thu at 10:00 | every two weeks on Thursday, Monday 10:00"
@@ -131,7 +131,7 @@ REFUSED = {
     "Saturday, or both days?": "every weekend | every week-end | weekends | tous les week-ends",
     "On which days?": "twice a week | three times a month | deux fois par semaine",
     "can be every Friday at 00:00, or every Friday at 23:59": "every friday at midnight",
-    "can be every Thursday at 09:00, or every Tuesday at 09:00": "every tursday",
+    "cannot have an end": "every monday for 4 weeks | daily until friday | tous les jours jusqu'à vendredi",
     "can be twice as often or half as often": "bi-weekly | biweekly | bimonthly on monday",
     "can mean whole weeks or so many days. Write every 2 weeks or every 15 days": "tous les 15 jours",
     "There is never such a day": (
@@ -150,7 +150,7 @@ REFUSED = {
         "| FREQ=YEARLY;BYMONTH=1,2,3,4,5,6,7;BYMONTHDAY=1,2"
     ),
     "I cannot read": (
-        "every monday for 4 weeks | second last friday of the month | monday at 9 and thursday at 10"
+        "second last friday of the month | monday at 9 and thursday at 10"
         "| x | every | every 0 days | every 00 months | every monday Paris"
         "| tuesday tuesday at | every day 14:00:30 | ☂ | daily 25:00"
     ),

@@ -12,8 +12,6 @@ from difflib import SequenceMatcher
 from typing import Final
 from unicodedata import combining, east_asian_width, normalize
 
-from bot.moments.slips import distance
-
 _WORD: Final = re.compile(r"-?\d+(?:[.,:]\d+)*|[^\W\d]+|[^\w\s.,;:!?'\"‘’“”«»()\-–—¿¡，。？！、،؟]")
 """A number, a word, or a sign such as % or €. Punctuation is none."""
 _NEGATIONS: Final = frozenset("not nor none never non pas sans sin sem nao nunca нет без cant wont".split())
@@ -66,12 +64,12 @@ def _is_slip(was: str, now: str) -> bool:
     if not (was.isalpha() and now.isalpha()) or not _SHORTEST <= len(longer) <= _LONGEST:
         return False
     if east_asian_width(was[0]) == "W":  # Each character is a word: one more can mean "not".
-        return len(was) == len(now) and distance(was, now, wrong=1) <= 1
+        return len(was) == len(now) and _count_edits(was, now) <= 1
     if longer.endswith(shorter):  # legal, illegal
         return False
     # Two letters at the beginning turn many words round: increase, decrease.
     most = 2 if len(shorter) >= _LONG and was[:2] == now[:2] else 1
-    return distance(was, now, wrong=1) <= most
+    return _count_edits(was, now) <= most
 
 
 def corrected_answers(before: Sequence[str], after: Sequence[str]) -> list[tuple[str, str]] | None:
@@ -86,3 +84,17 @@ def corrected_answers(before: Sequence[str], after: Sequence[str]) -> list[tuple
             return None
         found += pairs
     return found
+
+
+def _count_edits(one: str, other: str) -> int:
+    """Count the letters that are missing, added, wrong, or swapped with a neighbour (Damerau-Levenshtein)."""
+    rows: list[list[int]] = [[*range(len(other) + 1)]]
+    for i, letter in enumerate(one):
+        row = [i + 1]
+        for j, wanted in enumerate(other):
+            least = min(rows[i][j + 1] + 1, row[j] + 1, rows[i][j] + (letter != wanted))
+            if i and j and letter == other[j - 1] and wanted == one[i - 1]:
+                least = min(least, rows[i - 1][j - 1] + 1)
+            row.append(least)
+        rows.append(row)
+    return rows[-1][-1]
