@@ -15,7 +15,6 @@ from bot.text import At, Bold, Text, Words, verbatim
 from bot.text.phrases import lines, unlinked
 from bot.text.short import cut
 from bot.text.translated import composed, in_all_languages
-from bot.text.vocabulary import pattern
 from commands.poll.api import voting
 from storage.polls.polls import Poll
 
@@ -28,8 +27,6 @@ _NAMED: Final = 5
 """Answers that the hint lists."""
 _SHOWN: Final = 200
 """Characters of what somebody wrote."""
-_BEGINS: Final = r"\s*(?:{yes}|{no}|{agree}|{abstain}|ok|okay|[+#-]?[0-9])\b"
-"""How texts begin that may be meant as a vote."""
 
 
 def paragraphs(poll: Poll, parts: Sequence[Poll]) -> list[str]:
@@ -108,17 +105,12 @@ def refused(poll: Poll, why: Words) -> Reply:
 
 
 def unclear(poll: Poll, text: str) -> Reply:
-    """It may be a vote, a comment or an objection."""
+    """Ask about a reply that is not certainly a vote. The page lets its author vote, comment or object with it."""
     wrote = Text("You wrote: “{text}”", text=_short(text))
     if not text.strip():
         wrote = Text("I found no answer in your e-mail.")
-    if not text.strip() or pattern(_BEGINS).match(text):
-        said = lines(wrote, Text("Nothing is counted yet."))
-        return _said(
-            Text("Is this your vote?"), said, Text("Read and vote"), poll, "letter post", **_opens(text)
-        )
-    asks = Text("Nobody sees it yet. Is it a comment or an objection?")
-    return _said(Text("Post this?"), lines(wrote, asks), Text("Choose"), poll, "letter post", **_opens(text))
+    said = lines(wrote, Text("Nothing is counted yet."))
+    return _said(Text("Is this your vote?"), said, Text("Read and vote"), poll, "letter post", **_opens(text))
 
 
 def was_it_you(poll: Poll, text: str, choice: str, sender: str) -> Reply:

@@ -8,58 +8,47 @@ from hypothesis import strategies as st
 
 from bot.boundary import Reader
 from bot.text import Text
+from bot.text.catalog import languages
+from bot.text.vocabulary import reading_in
 from bot.text.writer import PlainMarkup, write
-from commands.poll.rules.ballots import choices, picks, read_choice, read_with_reason
-from commands.poll.rules.methods import ABSTAIN, AGREE, ASIDE, NO, OBJECT, YES, Method
+from commands.poll.rules.ballots import choices, picks, read_choice, split_vote
+from commands.poll.rules.methods import ABSTAIN, NO, YES, Method
 from commands.poll.rules.options import BadChoice, BadOptions, ChoiceFault, OptionsFault, check_options
 from commands.poll.rules.terms import Rules
-from commands.poll.views.words import answers
+from commands.poll.views.words import answers, label
 from tests.rules.polls import FIRST
 from tests.strategies import CHARACTERS
-from tests.tables import each_row
 
 CITIES = ("Geneva, Switzerland", "Nairobi", "Montevidéo", "Northern route", "2 weeks", "20 days")
 
 
-@each_row(
-    ("method", "typed", "choice"),
+@pytest.mark.parametrize("language", languages())
+@pytest.mark.parametrize("method", [Method.VOTE, Method.CONSENT, Method.CALL, Method.ROUGH])
+def test_every_answer_can_be_typed_as_it_is_shown(method: Method, language: str) -> None:
+    for choice in choices(Rules(method)):
+        for words in (answers((), (choice,)), label((), choice)):
+            shown = write(Text("{words}", words=words), Reader(language, "UTC"), PlainMarkup())
+            with reading_in(language):
+                assert read_choice(Rules(method), (), shown) == choice
+
+
+@pytest.mark.parametrize(
+    ("typed", "vote", "reason"),
     [
-        *((Method.VOTE, typed, YES) for typed in ("yes", " YES ", "y", "oui", "Oui", "+1")),
-        *((Method.VOTE, typed, NO) for typed in ("no", "n", "non", "-1", "−1")),
-        *((Method.VOTE, typed, ABSTAIN) for typed in ("abstain", "abstention", "0", "s’abstenir")),
-        *((Method.CONSENT, typed, AGREE) for typed in ("agree", "I agree", "d'accord", "D’accord", "oui")),
-        *((Method.CONSENT, typed, ASIDE) for typed in ("stand aside", "stand-aside", "Aside", "abstain")),
-        *((Method.CONSENT, typed, OBJECT) for typed in ("object", "objection", "Je m'oppose")),
-        *(
-            (Method.VOTE, typed, YES)
-            for typed in ("Yes!", "yeah", "agree", "ouais", "D’accord !", "👍", "👍🏽👍🏽")
-        ),
-        *((Method.VOTE, typed, YES) for typed in ("✅", "✔️", "👍 yes", "yes 🎉", "in favour")),
-        *(
-            (Method.VOTE, typed, NO)
-            for typed in ("Nope.", "disagree", "👎", "👎🏿", "❌", "Pas d’accord", "no 🙁")
-        ),
-        *((Method.CONSENT, typed, AGREE) for typed in ("👍", "yeah", "ok")),
-        (Method.CONSENT, "👎", OBJECT),
+        ("yes, but only in May", YES, "but only in May"),
+        ("no problem", NO, "problem"),
+        ("non, trop tôt", NO, "trop tôt"),
+        ("Yes!", YES, ""),
+        ("for now no", "", "for now no"),
     ],
 )
-def test_words(method: Method, typed: str, choice: str) -> None:
-    assert read_choice(Rules(method), (), typed) == choice
-
-
-@pytest.mark.parametrize("language", ["en", "fr"])
-@pytest.mark.parametrize("method", [Method.VOTE, Method.CONSENT, Method.LAZY, Method.CALL, Method.HOUSES])
-def test_the_words_that_are_named_where_one_cannot_be_read_can_be_typed(
-    method: Method, language: str
-) -> None:
-    for choice in choices(Rules(method)):
-        shown = write(Text("{words}", words=answers((), (choice,))), Reader(language, "UTC"), PlainMarkup())
-        assert read_choice(Rules(method), (), shown) == choice
+def test_a_text_is_split_to_fill_in_the_ballot(typed: str, vote: str, reason: str) -> None:
+    assert split_vote(Rules(Method.VOTE), (), typed) == (vote, reason)
 
 
 @pytest.mark.parametrize(
     ("method", "typed"),
-    [(Method.VOTE, "maybe"), (Method.VOTE, "ye"), (Method.CONSENT, "no"), (Method.VOTE, "1")],
+    [*((Method.VOTE, typed) for typed in ("no problem", "ye", "+1", "👍", "agree")), (Method.CONSENT, "no")],
 )
 def test_other_words_are_no_ballot(method: Method, typed: str) -> None:
     """A "no" to a consent poll is not an objection: that is an argued reason."""
@@ -74,20 +63,16 @@ def test_other_words_are_no_ballot(method: Method, typed: str) -> None:
     [
         ("Nairobi", "#2"),
         ("  nairobi ", "#2"),
-        ("NAI", "#2"),
         ("montevideo", "#3"),
         ("Montevide\u0301o", "#3"),
         ("#3", "#3"),
         ("3", "#3"),
-        ("geneva", "#1"),
         ("Geneva, Switzerland", "#1"),
-        ("northern", "#4"),
         ("abstain", ABSTAIN),
         ("20 days", "#6"),
-        ("20", "#6"),
     ],
 )
-def test_an_option_is_named_by_label_beginning_or_number(typed: str, choice: str) -> None:
+def test_an_option_is_named_by_label_or_number(typed: str, choice: str) -> None:
     assert read_choice(Rules(Method.CHOICE), CITIES, typed) == choice
 
 
@@ -98,9 +83,7 @@ LUNCH = ("🍕 Pizza", "Sushi 🍣", ":dumpling: Jiaozi", "2️⃣ sandwiches")
     ("typed", "choice"),
     [
         ("pizza", "#1"),
-        ("🍕", "#1"),
         ("Pizza 🍕", "#1"),
-        ("piz", "#1"),
         ("sushi", "#2"),
         ("jiaozi", "#3"),
         ("sandwiches", "#4"),
@@ -116,64 +99,12 @@ def test_emoji_are_no_part_of_a_name(typed: str, choice: str) -> None:
     [
         ("*Pizza!*", "#1"),
         ("`sushi`", "#2"),
-        ("I vote for sushi", "#2"),
         ("1.", "#1"),
         ("(3)", "#3"),
-        ("option 2", "#2"),
-        ("no. 3", "#3"),
     ],
 )
 def test_signs_around_an_answer_are_no_part_of_it(typed: str, choice: str) -> None:
     assert read_choice(Rules(Method.CHOICE), LUNCH, typed) == choice
-
-
-@pytest.mark.parametrize(
-    ("typed", "vote"),
-    [
-        ("yes, but only in May", (YES, "but only in May")),
-        ("no too early", (NO, "too early")),
-        ("non, trop tôt", (NO, "trop tôt")),
-        ("👍 great", (YES, "great")),
-        ("no no", (NO, "")),
-        ("no objection", (YES, "")),
-        ("no preference", (ABSTAIN, "")),
-        ("yes reason: it is early", (YES, "it is early")),
-    ],
-)
-def test_what_follows_an_answer_is_its_reason(typed: str, vote: tuple[str, str]) -> None:
-    assert read_with_reason(Rules(Method.VOTE), (), typed) == vote
-
-
-def test_several_answers_have_a_reason_behind_because() -> None:
-    vote = read_with_reason(Rules(Method.APPROVAL), LUNCH, "pizza, sushi because salad is cold")
-    assert vote == ("#1|#2", "because salad is cold")
-
-
-@pytest.mark.parametrize(
-    "typed",
-    [
-        "yes and no",
-        "yes no",
-        "oui, non",
-        "yes 👎",
-        "no strong feelings",
-        "for now no",
-        "sure not",
-        "yes but no",
-        "no, I mean yes",
-        "agree not",
-    ],
-)
-def test_a_vote_that_may_mean_its_opposite_is_no_vote(typed: str) -> None:
-    with pytest.raises(BadChoice):
-        read_with_reason(Rules(Method.VOTE), (), typed)
-
-
-@pytest.mark.parametrize("typed", ["pizza, sushi", "pizza and sushi", "1 2", "🍕 🍣"])
-def test_two_answers_are_no_answer_and_its_reason(typed: str) -> None:
-    with pytest.raises(BadChoice) as refused:
-        read_with_reason(Rules(Method.CHOICE), LUNCH, typed)
-    assert refused.value.fault is ChoiceFault.SEVERAL
 
 
 def test_options_may_differ_in_their_emoji_only() -> None:
@@ -183,21 +114,6 @@ def test_options_may_differ_in_their_emoji_only() -> None:
     with pytest.raises(BadChoice) as refused:
         read_choice(Rules(Method.CHOICE), teams, "team")
     assert refused.value.candidates == ("#1", "#2")
-
-
-def test_yes_and_no_among_the_options_are_meant_by_their_likes() -> None:
-    options = ("Yes", "No", "Later")
-    assert [read_choice(Rules(Method.CHOICE), options, typed) for typed in ("👍", "yeah", "Oui !")] == [
-        "#1"
-    ] * 3
-    assert [read_choice(Rules(Method.CHOICE), options, typed) for typed in ("👎", "nope", "non")] == [
-        "#2"
-    ] * 3
-    for others in (("For", "Against"), ("👍", "👎")):
-        assert [read_choice(Rules(Method.CHOICE), others, typed) for typed in ("yes", "no")] == ["#1", "#2"]
-    for others in (("North", "South"), ("N", "Y")):
-        with pytest.raises(BadChoice):
-            read_choice(Rules(Method.CHOICE), others, "yeah")
 
 
 @pytest.mark.parametrize(
@@ -313,6 +229,6 @@ def test_reading_what_is_stored_gives_the_same(method: Method, options: list[str
 def test_every_option_can_be_named_by_its_label_unless_it_is_also_a_number(
     options: list[str], data: st.DataObject
 ) -> None:
-    number, label = data.draw(st.sampled_from(list(enumerate(options, 1))))
-    if not label.strip().isdigit():
-        assert read_choice(Rules(Method.CHOICE), options, label) == f"#{number}"
+    number, text = data.draw(st.sampled_from(list(enumerate(options, 1))))
+    if not text.strip().isdigit():
+        assert read_choice(Rules(Method.CHOICE), options, text) == f"#{number}"

@@ -1,4 +1,4 @@
-"""What a person may put on a ballot, however they type it, and the one string that is stored.
+"""What a person may put on a ballot, and the one string that is stored.
 
 | stored | where |
 |---|---|
@@ -15,38 +15,28 @@ Reading a stored choice gives itself. So a button carries it, and always means w
 from __future__ import annotations
 
 import re
-from collections.abc import Container, Mapping, Sequence
+from collections.abc import Sequence
 from contextlib import suppress
 from typing import Final
 
 from bot.parse.tokenizer import join_list, split_list
-from bot.text.vocabulary import answers, one_of, pattern
 from commands.poll.rules.methods import (
     ABSTAIN,
-    AGREE,
-    ASIDE,
-    BLOCK,
     FISTS,
     LIVE,
-    NO,
-    OBJECT,
     STEPS,
-    YES,
     Form,
     Method,
 )
 from commands.poll.rules.options import (
-    ABSTAINING,
-    NO_WORDS,
-    YES_WORDS,
     BadChoice,
     ChoiceFault,
-    answer_word,
-    fold,
+    is_answer,
     labelled,
     numbered,
     option,
     place,
+    plainly,
     several,
 )
 from commands.poll.rules.rankings import read_ranking
@@ -112,12 +102,8 @@ def _word(method: Method, typed: str, labels: Sequence[str]) -> str:
         return typed
     if own := labelled(labels, typed):
         return answers[place(own[0]) - 1]
-    word = answer_word(typed)
-    if word in answers:
-        return word
-    word = re.sub(r"(?<=\w)[-_](?=\w)", " ", word)
     for answer in answers:
-        if word in _WORDS[answer] or word in _ALSO.get((method, answer), ()):
+        if plainly(typed) == _OTHER_NAMES.get(answer) or is_answer(typed, answer):
             return answer
     raise BadChoice(typed, ChoiceFault.UNKNOWN, answers)
 
@@ -129,26 +115,6 @@ def _several(options: Sequence[str], typed: str) -> str:
     if ABSTAIN in found and len(found) > 1:
         raise BadChoice(typed, ChoiceFault.SEVERAL, tuple(sorted(found)))
     return "|".join(sorted(found, key=place))
-
-
-_WORDS: Final[Mapping[str, Container[str]]] = {
-    YES: YES_WORDS,
-    NO: NO_WORDS,
-    ABSTAIN: ABSTAINING | answers("", "0, +0, -0"),
-    AGREE: YES_WORDS | answers("consent", "consent, i consent"),
-    ASIDE: ABSTAINING | answers("stand aside", "stand aside, standaside, i stand aside, aside, 0"),
-    # "No" is no objection: that is an argued reason, not a vote.
-    OBJECT: answers("object", "object, objection, i object, -1"),
-    LIVE: YES_WORDS | answers("live with it", "live, i can live with it, can live with it"),
-    **{step: frozenset({str(number)}) for number, step in enumerate(STEPS, 1)},
-    STEPS[3]: ABSTAINING | answers("", "4"),
-    BLOCK: answers("block", "8, veto, block, i block"),
-    **{fist: frozenset({str(number)}) for number, fist in enumerate(FISTS)},
-}
-_ALSO: Final[Mapping[tuple[Method, str], Container[str]]] = {
-    (Method.FIST, ABSTAIN): answers("pass", "pass"),
-    (Method.ROUGH, OBJECT): NO_WORDS | answers("", "i cannot live with it, cannot live with it"),
-}
 
 
 def read_vote(
@@ -174,48 +140,16 @@ def read_vote(
     return choice, twice if ranked else ""
 
 
-def read_with_reason(rules: Rules, options: Sequence[str], typed: str) -> tuple[str, str]:
-    """An answer and what follows it: `no, too early`. Raises `BadChoice`."""
-    with suppress(BadChoice):
-        return read_choice(rules, options, typed), ""
-    words = _WIDE_MARK.sub(r"\1 ", typed, count=1).split()
-    has_one = rules.method.traits.form in (
-        Form.ANSWER,
-        Form.OPTION,
-    )  # Elsewhere `Monday and Friday` are two answers.
-    if has_one:
-        for length in range(min(len(words) - 1, _LONGEST_CHOICE), 0, -1):
-            answer, reason = " ".join(words[:length]), " ".join(words[length:])
-            try:
-                choice = read_choice(rules, options, answer)
-            except BadChoice:
-                continue
-            if choice in (YES, AGREE, LIVE) and answer[-1:].isalpha() and pattern(_NOT).match(reason):
-                break  # `totally not`
-            if pattern(_WITH).match(fold(reason)):
-                break  # `agree with ben`, `yes with changes`
-            if _second(rules, options, typed, reason, choice):
-                return choice, ""
-            if fold(answer) in _BEGIN_PHRASES and not pattern(_REASONS).match(fold(reason)):
-                break
-            return choice, pattern(_DASH).sub("", reason)
-    elif because := pattern(_BECAUSE).search(typed):
+def split_vote(rules: Rules, options: Sequence[str], typed: str) -> tuple[str, str]:
+    """Split a text into the longest vote with which it begins and the remaining words: `no, too early`.
+
+    The result only fills in a ballot for the voter to review. The vote is "" if the text begins with none.
+    """
+    words = re.sub(r"([，。；！])(?=\S)", r"\1 ", typed, count=1).split()
+    for length in range(min(len(words), _MAX_VOTE_WORDS), 0, -1):
         with suppress(BadChoice):
-            return read_choice(rules, options, typed[: because.start()]), typed[because.end() :]
-    return read_choice(rules, options, typed), ""
-
-
-def _second(rules: Rules, options: Sequence[str], typed: str, reason: str, choice: str) -> bool:
-    """Whether the same answer stands there again: `no no`. Raises `BadChoice` for another one: `yes and no`."""
-    try:
-        again = read_choice(rules, options, pattern(_JOINED).sub("", reason))
-    except BadChoice as bad:
-        if bad.fault is not ChoiceFault.AMBIGUOUS:
-            return False
-        again = ""
-    if again != choice:
-        raise BadChoice(typed, ChoiceFault.SEVERAL, ())
-    return True
+            return read_vote(rules, options, " ".join(words[:length]))[0], " ".join(words[length:])
+    return "", typed
 
 
 def _once(options: Sequence[str], typed: str) -> str:
@@ -226,23 +160,9 @@ def _once(options: Sequence[str], typed: str) -> str:
     return join_list(first.values())
 
 
-_WIDE_MARK: Final = re.compile(r"([，。；！])(?=\S)")
-"""No blank follows them: `同意，但是太晚了`."""
+_MAX_VOTE_WORDS: Final = 40
+_OTHER_NAMES: Final = {LIVE: "i can live with it"} | {
+    step: step.rpartition("-")[2] for step in (*STEPS, *FISTS)
+}
+"""What ballots show for answers that are stored under another name."""
 _NUMBERS: Final = r"[0-9]{1,2}(?:\s+[0-9]{1,2})+"
-_LONGEST_CHOICE: Final = 12
-"""Words at the beginning that may be the answer."""
-_DASH: Final = r"^(?:[-–—:]|(?:{reason}|{comment}|note)\b:?)\s+"
-_BECAUSE: Final = r",?\s+(?={because}\b)"
-"""Where a reason begins behind several answers, for sure."""
-_JOINED: Final = r"^(?:(?:{and}|{or}|{but}|wait|{sorry}|{actually}|{rather}|{i mean}|[&/+|;,])[,:]?\s+)+"
-"""What may stand between two answers: `yes and no`, `no, I mean yes`."""
-_WITH = r"{with}\b"
-"""What follows an answer and changes it."""
-_NOT: Final = r"{not}\b"
-_BEGIN_PHRASES: Final = one_of("no, for, against, sure, ok, okay, agreement, support, n, y")
-"""Answers that mean something else in "no problem", "for now" and "sure not"."""
-_REASONS: Final = (
-    r"(?:[-:(]|(?:{because}|since|as|{but}|{if}|it|{it is}|it's|{this}|that|the|{we}|we're|{i}|i'm|they|there|{too}"
-    r"|so|only|until|unless|{not yet}|{please}|{thanks}|(?!oops){sorry})\b)"
-)
-"""How a reason begins."""

@@ -1,6 +1,6 @@
 """Options: how they may be labelled, and how a person names one of them.
 
-A person types its label, the beginning of its label, or its number. Case, accents and emoji do not matter. `#2` always
+A person types its label, a translation of its label, or its number. Case, accents and emoji do not matter. `#2` always
 means the number.
 """
 
@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import re
 import unicodedata
-from collections.abc import Callable, Container, Sequence
+from collections.abc import Callable, Sequence
 from contextlib import suppress
 from enum import StrEnum
 from functools import lru_cache
@@ -17,7 +17,7 @@ from typing import Final
 from bot.parse.lists import parse_list
 from bot.parse.tokenizer import split_list
 from bot.text.translated import in_all_languages
-from bot.text.vocabulary import answers, one_of, pattern
+from bot.text.vocabulary import list_answer_words, one_of
 from commands.poll.rules.methods import ABSTAIN, Form
 
 
@@ -89,7 +89,7 @@ def check_options(options: Sequence[str], form: Form = Form.OPTION) -> None:
 def numbered(options: Sequence[str]) -> tuple[str, ...]:
     """The stored choices of these options in their order, and abstaining unless an option says so itself."""
     choices = tuple(f"#{number}" for number in range(1, len(options) + 1))
-    own = any(answer_word(label) in ABSTAINING for label in options)
+    own = any(map(_is_abstention, options))
     return choices if own else (*choices, ABSTAIN)
 
 
@@ -109,31 +109,26 @@ def option(options: Sequence[str], typed: str) -> str:
 
 
 def _readings(options: Sequence[str], typed: str) -> set[str]:
-    """All that `typed` could mean. If option 2 is labelled `1`, who types `1` is asked again."""
-    plain = _unmarked(fold(typed))
-    known = numbered(options)
+    """Return every option that `typed` can name. `1` is ambiguous if the second option is called "Room 1"."""
+    plain, known = _unmarked(fold(typed)), numbered(options)
     if _NUMBER.fullmatch(plain):
         return {f"#{int(plain[1:])}"} & set(known)
     matches = set(labelled(options, typed))
-    by_label = bool(matches)
-    meant, bare = answer_word(typed), plainly(typed)
-    if not matches and meant in ABSTAINING:
-        matches = {ABSTAIN} & set(known) or _fitting(options, lambda label: answer_word(label) in ABSTAINING)
-    matches = matches or _fitting(options, lambda label: meant in _alike(label))
-    matches = matches or _fitting(
-        options, lambda label: _begins(fold(label), plain) or _begins(without_emoji(label), bare)
-    )
-    if not matches and (sign := typed.strip()) and not re.sub(_EMOJI, "", sign):
-        matches = _fitting(options, lambda label: sign in label)
-    if (number := pattern(_COUNTED).fullmatch(plain)) and (not by_label or fold(typed).isdecimal()):
-        # `1` may also be *Room 1*, wherever that stands.
-        matches |= (
-            _fitting(options, lambda label: number[1] in re.split(r"\W+", fold(label)))
-            if plain == number[1]
-            else set()
-        )
-        matches |= {f"#{int(number[1])}"} & set(known)
+    if not matches and is_answer(typed, ABSTAIN):
+        return {ABSTAIN} & set(known) or _fitting(options, _is_abstention)
+    if re.fullmatch(_DIGITS, plain) and (not matches or fold(typed).isdecimal()):
+        matches |= _fitting(options, lambda label: plain in re.split(r"\W+", fold(label)))
+        matches |= {f"#{int(plain)}"} & set(known)
     return matches
+
+
+def is_answer(typed: str, answer: str) -> bool:
+    """Return whether a text is one of a method's fixed answers, in English or in an active language."""
+    return plainly(typed).replace("-", " ") in list_answer_words(answer.replace("-", " "))
+
+
+def _is_abstention(label: str) -> bool:
+    return is_answer(label, ABSTAIN) or plainly(label) in ("abstention", "no opinion")
 
 
 def _fitting(options: Sequence[str], fits: Callable[[str], bool]) -> set[str]:
@@ -153,7 +148,7 @@ def labelled(options: Sequence[str], typed: str) -> tuple[str, ...]:
 
 
 def several(options: Sequence[str], typed: str) -> list[str]:
-    """The options that a list names, in its order. A comma or an "and" may also stand within a label. Raises
+    """The options that a list names, in its order. A comma may also stand within a label. Raises
     `BadChoice`."""
     if "|" not in typed and len(matches := labelled(options, typed)) == 1:
         return [*matches]
@@ -166,17 +161,6 @@ def several(options: Sequence[str], typed: str) -> list[str]:
             with suppress(BadChoice):
                 return [option(options, word) for word in words]  # `dan gus ben`
         raise
-
-
-def _begins(label: str, start: str) -> bool:
-    """Whether `start` is the beginning of a label: whole words, or three letters and more.
-
-    So `no` does not become a ballot for *Northern route*, nor `2` one for *20 days*.
-    """
-    if not label.startswith(start):
-        return False
-    long = len(start) >= 3 and not re.fullmatch(_DIGITS, start)
-    return long or not label[len(start) : len(start) + 1].isalnum()
 
 
 def _exact(text: str) -> str:
@@ -199,23 +183,10 @@ def without_emoji(text: str) -> str:
     return fold(re.sub(_EMOJI, " ", text)) or fold(text)
 
 
-def answer_word(typed: str) -> str:
-    """What somebody answers, for looking it up among words: `Yes!` is `yes`, 👍 is `+1`."""
-    if typed.isascii():
-        return plainly(typed)
-    letters = re.sub(_TONES, "", "".join(typed.split()))
-    signs = {_SIGNS[letter] for letter in letters if letter in _SIGNS}
-    if len(signs) == 1 and all(letter in _SIGNS for letter in letters):
-        return signs.pop()
-    plain = plainly(typed)
-    against = {"+1": NO_WORDS, "-1": YES_WORDS}
-    return typed if any(plain in against.get(sign, ()) for sign in signs) else plain  # `yes 👎`
-
-
 def plainly(text: str) -> str:
-    """As `without_emoji`, and without signs around it: `*Pizza!*` is `pizza`, and so is `I vote for pizza`."""
+    """As `without_emoji`, and without signs around it: `*Pizza!*` is `pizza`."""
     plain = without_emoji(text)
-    bare = pattern(_VOTED).sub("", _unmarked(plain))
+    bare = _unmarked(plain)
     return plain if not bare or bare.isdecimal() else bare
 
 
@@ -223,53 +194,19 @@ def _unmarked(text: str) -> str:
     return text.removeprefix("- ").strip(_AROUND) or text
 
 
-def _alike(label: str) -> Container[str]:
-    """What else people say for an option that says yes or no itself: `For`, `Agree`, 👎. A letter or a figure does
-    not."""
-    word = answer_word(label)
-    if len(word) < 2 or any(map(str.isdigit, label)):
-        return ()
-    return next((words for words in (YES_WORDS, NO_WORDS) if word in words), ())
-
-
 _EMOJI: Final = (
     "[0-9#*]\ufe0f?\u20e3|[\u00a9\u00ae\u203c\u2049\u2122\u2139\u2190-\u21ff\u2300-\u27bf\u3030\u303d\u3297\u3299\u2b00-\u2bff\ufe0f\U0001f000-\U0001faff]"
     r"|(?<!\w):[a-z][a-z0-9_+-]*:(?!\w)"
 )
 """Arrows and dingbats among them, keycaps such as 1️⃣, and the names of emoji that only one workspace has."""
-_TONES: Final = "[\ufe0f\U0001f3fb-\U0001f3ff]|\u200d[♀♂]"
-"""Colours of skin, sexes, and the mark that asks for a coloured picture."""
-_SIGNS: Final = {**dict.fromkeys("👍👌🙌✅✔✓☑💯🆗", "+1"), **dict.fromkeys("👎❌✖✗✘🚫🙅", "-1"), "🤷": "0"}
 _SHAPES: Final = str.maketrans(
     {"’": "'", "‘": "'", "ʼ": "'", "−": "-", "–": "-", "‐": "-", "\ufe0f": None, "\u20e3": None}
 )
 """Also the marks that make a keycap of a digit: 1️⃣ is 1."""
 _AROUND: Final = " @\"'*_~`“”„«»()[]{}<>.,;:!=—"
-_VOTED: Final = r"^(?:{i vote}|vote) (?:{for} )?(?=.)"
-_COUNTED: Final = r"(?:(?:option|{answer}|{choice}|{number}|nr|no\.)\.? #?)?([0-9]{1,4})"
-"""The number of an option: `2`, `option 2`."""
 _NUMBER: Final = re.compile(r"#[0-9]{1,4}")
 _DIGITS: Final = r"[0-9]{1,4}"
 _STEP: Final = re.compile(r"(?:#|step[- ])?[0-9]{1,4}")
-
-
-ABSTAINING: Final = answers(
-    "abstain",
-    "abstain, i abstain, abstained, abstaining, abstention, no opinion, no preference, neutral, blank",
-)
-YES_WORDS: Final = answers(
-    "yes",
-    "yes, y, yea, yeah, yep, yup, aye, sure, ok, okay, yes please, of course, absolutely, definitely, +1, for, in"
-    " favour, in favor, i'm in favour, i'm in favor, agree, agreed, i agree, support, i support, approve,"
-    " approved, thumbsup, thumbs up, no objection, no objections, no problem, no concerns, i approve, lgtm",
-)
-NO_WORDS: Final = answers(
-    "no",
-    "no, n, nope, nah, nay, no thanks, no way, of course not, absolutely not, definitely not, certainly not,"
-    " -1, against, i'm against, not in favour, not in favor, disagree, i disagree, i don't agree,"
-    " i do not agree, opposed, i oppose, reject, rejected, i reject,"
-    " thumbsdown, thumbs down",
-)
 
 
 _USUAL: Final = {"yes": one_of("yes"), "no": one_of("no"), "abstain": one_of("abstain, abstention")}

@@ -12,7 +12,7 @@ from typing import Final
 from bot.parse.tokenizer import join_list, split_list
 from bot.text.vocabulary import in_english, one_of
 from commands.poll.rules.methods import ABSTAIN, Method
-from commands.poll.rules.options import ABSTAINING, BadChoice, ChoiceFault, fold, numbered, option, place
+from commands.poll.rules.options import BadChoice, ChoiceFault, fold, is_answer, numbered, option, place
 
 NONE: Final = "none"
 """All options have the lowest mark."""
@@ -34,12 +34,12 @@ _MARK_OF: Final[Mapping[Method, Mapping[str, str]]] = {
 _PAIR: Final = re.compile(r"(.+?)[\s:]+(\S+)")
 """`Prices 5`, `prices: 5` and `2 maybe`."""
 _NONE: Final = one_of(NONE)
-_ALL: Final = one_of("all both any always")
+_ALL: Final = one_of("all")
 
 
 def read_marks(method: Method, options: Sequence[str], typed: str) -> str:
     """The marks to store for `A=5, B=2` or `A 5, B 2`, or for all marks in a row. Raises `BadChoice`."""
-    if method is Method.SCORE and fold(typed) in ABSTAINING:
+    if method is Method.SCORE and is_answer(typed, ABSTAIN):
         return option(options, typed)
     if fold(typed) in _NONE:
         return NONE

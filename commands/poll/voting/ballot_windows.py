@@ -16,9 +16,8 @@ from bot.parse.tokenizer import join_list, split_list
 from bot.text import City, Text, Words, verbatim
 from commands.poll.commands import REASON
 from commands.poll.rules import methods
-from commands.poll.rules.ballots import choices, picks, read_with_reason
+from commands.poll.rules.ballots import choices, picks, split_vote
 from commands.poll.rules.methods import Method
-from commands.poll.rules.options import BadChoice
 from commands.poll.rules.rankings import tiers_of
 from commands.poll.rules.scores import LEVELS, NONE, marks_of, stored_marks
 from commands.poll.rules.slots import is_day, is_unsocial, moment
@@ -62,7 +61,7 @@ def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
         return _reason_window(poll, known["choice"], chosen, form)
     typed, why = by_name["choice"].value, ""
     if typed:
-        chosen, why = _typed(poll, typed)  # Never what they voted before.
+        chosen, why = split_vote(read_rules(poll.rules), poll.options, typed)  # Never what they voted before.
     place = min(known.get("place") or 1, len(poll.options))
     fields = _answers(call, poll, chosen, place)
     if _has_pages(call, poll):
@@ -96,14 +95,6 @@ def _with_statements(field: Field, candidates: Sequence[Candidate]) -> Field:
         if offered
         else field
     )
-
-
-def _typed(poll: Poll, typed: str) -> tuple[str, str]:
-    """The answer that was typed, and the reason behind it; empty where it is none."""
-    try:
-        return read_with_reason(read_rules(poll.rules), poll.options, typed.replace('"', ""))
-    except BadChoice:
-        return "", ""
 
 
 def own_choice(tx: Session, poll: Poll) -> str:

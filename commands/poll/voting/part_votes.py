@@ -11,6 +11,7 @@ from bot.record import chain
 from bot.record.chain import Canonical
 from bot.refusals import Refusal, malformed, not_allowed
 from bot.text import Text
+from commands.poll.managing import reject_choice
 from commands.poll.rules.ballots import read_vote
 from commands.poll.rules.grades import INTEREST, ONE
 from commands.poll.rules.methods import OBJECT, Method
@@ -50,7 +51,7 @@ def vote(
             text = Text("You have no vote on part {part}. Leave it out.", part=number)
         raise malformed("choice", text) from None
     except ValueError:
-        raise malformed("choice", views.how_to_vote(rules)) from None
+        raise reject_choice(call, views.how_to_vote(rules)) from None
     if OBJECT in said.values():
         raise _needs_a_reason(whole)
     if place.entered_by and INTEREST in said.values():

@@ -104,7 +104,7 @@ async def test_an_answer_waits_for_the_mail_server(office: PostOffice) -> None:
     assert not await letters(office.site, minutes=5)
     office.site.letters.away = False
     await office.site.world.passes(minutes=10)
-    assert [each["Subject"] for each in office.site.letters.take()] == ["Post this?", "Counted: yes"]
+    assert [each["Subject"] for each in office.site.letters.take()] == ["Is this your vote?", "Counted: yes"]
 
 
 async def test_two_instances_answer_once(postgres_url: str) -> None:
@@ -167,13 +167,12 @@ async def test_what_is_not_certain_is_no_vote(office: PostOffice) -> None:
     for name, value in silent.items():
         await office.replies(letter, "Yes", Subject=name, **{name: value})
     forged = {"Authentication-Results": "mx.example.org; dmarc=fail"}
-    asked = {
-        "Yes, I will look at it": "Is this your vote?", "Yes\nbut only if section 3 changes": "Is this your vote?",
-        "👍": "Post this?", "The islands are missing.": "Post this?", "object": "Post this?", "": "Is this your vote?",
-    }  # fmt: skip
-    for text, subject in asked.items():
+    for text in (
+        "Yes from me.", "Yes, I will look at it", "Yes\nbut only if section 3 changes", "👍",
+        "The islands are missing.", "",
+    ):  # fmt: skip
         await office.replies(letter, text)
-        assert (await office.answer())["Subject"] == subject, text
+        assert (await office.answer())["Subject"] == "Is this your vote?", text
     for headers in ({"From": f"{KAJA}, {OTHER}"}, forged, {"From": OTHER}):
         await office.replies(letter, "Yes", **headers)
         answers.append(await office.answer())
