@@ -12,7 +12,11 @@ from bot.moments.chosen_zones import chosen_zone
 from bot.moments.words import table
 from bot.moments.zones import USUAL_WEEKEND, WEEKENDS, weekend
 from bot.text import catalog, vocabulary
+from tests.engine.test_grammar import PARSER, parse
+from tests.typed_words import list_known_words
 
+KNOWN_WORDS = list_known_words()
+TO_OR_UNTIL = ({"action assign", "action due"}, {"poll handover", "poll extend"})
 OTHERS = vocabulary.known()[1:]
 
 
@@ -51,6 +55,46 @@ def test_a_table_is_read_when_somebody_types_in_its_language() -> None:
     vocabulary.read_in("fr")
     assert "et" in vocabulary.one_of("and")
     assert vocabulary.vocabulary.cache_info().currsize == 1
+
+
+@pytest.mark.parametrize("language", OTHERS)
+def test_every_translated_word_is_one_that_the_program_looks_for(language: str) -> None:
+    assert vocabulary.vocabulary(language).typed.keys() - KNOWN_WORDS == set()
+
+
+@pytest.mark.parametrize("language", OTHERS)
+def test_no_translated_name_means_two_commands(language: str) -> None:
+    paths = {name: path for path, signature in PARSER.signatures.items() for name in signature.names}
+    prefixes = {"", *(name.rpartition(" ")[0] for name in paths)}
+    ambiguous = {
+        f"{prefix} {word}": meant
+        for word, english in vocabulary.vocabulary(language).english.items()
+        for prefix in prefixes
+        if len(meant := {paths.get(f"{prefix} {each}".strip()) for each in english} - {None}) > 1
+    }
+    # "To" a person and "until" a date are one word in many languages. The wrong one is a usage error.
+    assert {line: meant for line, meant in ambiguous.items() if meant not in TO_OR_UNTIL} == {}
+
+
+@pytest.mark.parametrize(
+    ("language", "reminder", "action"),
+    [
+        ("en", "remind me tomorrow to TEXT", "action @ben TEXT by friday"),
+        ("fr", "rappelle-moi demain de TEXT", "tâche @ben TEXT pour vendredi"),
+        ("fr", "rappelle-moi d’TEXT demain", "action @ben TEXT d’ici vendredi"),
+        ("es", "recuérdame mañana que TEXT", "tarea @ben TEXT para el viernes"),
+        ("pt", "lembre-me de TEXT amanhã", "tarefa @ben TEXT até sexta"),
+        ("ru", "напомни мне завтра что TEXT", "задача @ben TEXT к пятнице"),
+        ("ar", "ذكرني غدا أن TEXT", "مهمة @ben TEXT بحلول الجمعة"),
+        ("zh", "提醒我 明天 要 TEXT", "任务 @ben TEXT 截止 周五"),
+    ],
+)
+def test_every_language_has_both_sentences(language: str, reminder: str, action: str) -> None:
+    for line in (reminder, action):
+        prepared = parse(line.replace("TEXT", "abc xyz"), language)
+        assert (prepared.arguments["text"], prepared.errors, prepared.needs_form) == ("abc xyz", (), False), (
+            line
+        )
 
 
 def test_weekends_are_those_of_the_country() -> None:
