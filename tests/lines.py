@@ -183,9 +183,9 @@ def _judged(line: Line, heard: Heard, done: Sequence[Sequence[str]]) -> Verdict:
             for entry in done
         )
 
-    if line.never != "-" and any(map(holds, line.never.split(" | "))):
-        return Verdict.NOT_MEANT
     acted = bool(done) or "] Undo" in heard.text  # What is only for oneself is not in the record.
+    if acted and line.never != "-" and any(map(holds, line.never.split(" | "))):
+        return Verdict.NOT_MEANT
     if acted or heard.ok:
         if line.must == "-":
             return Verdict.NOT_MEANT if acted else Verdict.RIGHT

@@ -32,6 +32,7 @@ from adapters.console.script import Says, read_script
 from adapters.console.stage import Stage, Step
 from bot.app import arguments
 from bot.frozen import frozen
+from bot.parse.spec import spec_of
 from bot.refusals import Why
 from bot.settings import NAMES, Settings
 from bot.system import VirtualClock
@@ -39,6 +40,7 @@ from commands import FEATURES
 from docs.commands import LINK, PAGE, SLACK, new_app, page
 from tests.adapters.program import convenor
 from tests.conftest import REQUIRED
+from tests.engine.test_grammar import parse
 from tests.kept_sqlite import KeptFile
 from tests.tables import each_row
 from tests.world import START, everything
@@ -223,10 +225,29 @@ def code(document: Path) -> Iterator[str]:
 
 
 @each_document
+def test_typed_examples_are_exact(document: Path) -> None:
+    """An example may lack arguments, but it is never a usage error and never needs a review."""
+    if document.parent.name == "decisions" or document.name in (
+        "grammar.md",
+        "CHANGELOG.md",
+        "CONTRIBUTING.md",
+    ):
+        return  # These also show what does not run.
+    for line in code(document):
+        line = re.sub(r"^\w+(?: #[\w-]+| dm)?: ", "", line)
+        if (
+            re.match(r"/(?!command |wg …)[a-z]+ ", line)
+            and line.split()[0][1:] not in TERMINAL
+            and line not in ELSEWHERE
+        ):
+            prepared = parse(line)
+            assert (prepared.unbound, prepared.is_exact) == ("", True), line
+
+
+@each_document
 def test_commands_that_are_named_exist(document: Path) -> None:
     commands = [handles.command for feature in FEATURES for handles in feature.commands]
-    names = (name for command in commands for name in (command.path, command.short, *command.also))
-    paths = {re.sub(r" \w+:\w+", "", name) for name in names}  # An alias may bring arguments.
+    paths = {name for command in commands for name in spec_of(command).names}
     nouns = {path.partition(" ")[0] for path in paths}
     for line in code(document):
         line = line.replace("/wg ", "/", 1)

@@ -38,7 +38,7 @@ def must_have_hour(call: Call[Session], schedule: Schedule) -> None:
     """A meeting begins at an hour, and once a day at most. Raises Refusal."""
     if schedule.rhythm is not None and schedule.rhythm.parts.freq is Freq.HOURLY:
         raise malformed("when", Text("A meeting comes once a day at most."))
-    if call.request.line and re.search(rf" {NIGHT}$", schedule.typed):  # `tomorrow 2:30`
+    if re.search(rf" {NIGHT}$", schedule.typed):  # `tomorrow 2:30`
         hours = (schedule.due + timedelta(hours=12), schedule.due)
         answers = ((Text("{at}", at=At(at)), str(Period(at.isoformat(), schedule.minutes))) for at in hours)
         raise malformed(

@@ -48,12 +48,12 @@ GLOSSARY = (
     Term(
         Text("Secret"),
         Text("In a secret ballot, nobody in the group can ever see your vote."),
-        Text('/poll "Who facilitates?" Ben, Fay secret'),
+        Text('/poll "Who facilitates?" Ben, Fay secret:yes'),
     ),
     Term(
         Text("Advisory"),
         Text("The group says what it thinks, and the result binds nobody."),
-        Text('/poll "Where do we meet?" Nairobi, Geneva advisory'),
+        Text('/poll "Where do we meet?" Nairobi, Geneva advisory:yes'),
     ),
     Term(
         Text("Comment"),

@@ -78,8 +78,7 @@ def list_requests(call: Call[Session], command: List) -> Reply:
 
 def alone(call: Call[Session]) -> Reply | None:
     """`/request` shows the list. Its button opens the window."""
-    is_typed = call.request.line.split()[-1:] not in ([], ["ask"], ["add"], ["new"])
-    return list_requests(call, List()) if is_typed and call.group_or_none else None
+    return list_requests(call, List()) if call.is_typed and call.group_or_none else None
 
 
 def on_group_page(call: Call[Session]) -> Iterable[Block]:

@@ -184,8 +184,10 @@ def test_a_mistyped_verb_never_runs_and_its_suggestion_works(path: str) -> None:
         told = _reading(line)
         if meant := told.partition("Do you mean ")[2].rpartition("?")[0]:
             assert ENGINE.parser.find_command(meant).signature.path.startswith(noun), told
-        else:  # The slip is too different, or it is the first word of an unquoted text.
-            assert "The verbs for" in told or " False " in told or not told.endswith(" 0"), line
+        else:  # The slip is too different, or it is the first word of an unquoted text or a search.
+            assert (
+                "The verbs for" in told or "'search'" in told or " False " in told or not told.endswith(" 0")
+            ), line
 
 
 def test_nobody_types_what_only_the_clock_does() -> None:

@@ -85,7 +85,8 @@ async def test_where_silence_is_agreement_the_chair_needs_no_list(world: World) 
 @pytest.mark.parametrize("rules", [IETF, W3C])
 async def test_elsewhere_the_chair_and_a_guest_are_no_meeting(world: World, rules: str) -> None:
     ana, *_ = await meeting(world, rules)
-    await play(world, "ana: /meeting come here who:Eve", f"ana: {DECIDE}", "ana: /vote P-1 agree")
+    await play(world, "ana: /meeting come here who:Eve", f"ana: {DECIDE}")
+    await play(world, f"ana: /vote P-1 {'live' if rules == IETF else 'agree'}")
     await world.passes(days=15)
     assert "declares the outcome by" in (await ana.says("/poll show P-1")).text
 
@@ -109,7 +110,7 @@ async def test_a_member_cannot_make_up_a_meeting(world: World) -> None:
 
 async def test_who_was_there_and_stands_aside_has_not_agreed(world: World) -> None:
     ana, *_ = await meeting(world, W3C)
-    await play(world, HERE, f"ana: {DECIDE}", "ben: /vote P-1 abstain")
+    await play(world, HERE, f"ana: {DECIDE}", "ben: /vote P-1 stand aside")
     await world.passes(days=8)
     assert "declares the outcome by" in (await ana.says("/poll show P-1")).text
 

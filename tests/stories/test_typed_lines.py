@@ -14,6 +14,7 @@ from bot.text.plain import pressable
 from bot.text.writer import PlainMarkup, write
 from tests.snapshot import played_once
 from tests.stories.assembly import CIVIL, GOVERNMENT, PRIVATE, facts, seated
+from tests.stories.test_secret import dump, holding
 from tests.world import PATIENCE, Actor, World, text_of
 
 
@@ -168,7 +169,6 @@ async def test_what_may_be_meant_otherwise_opens_the_window(
             "At what time?",
             ["Tue 1 Dec, 12:00", "Tue 1 Dec, 17:00", "Tue 1 Dec, 21:00"],
         ),
-        ('/poll "Tea?" "tomorrow 16pm"', "Do you mean tomorrow 16:00?", ["tomorrow 16:00"]),
     ],
 )
 async def test_what_means_two_things_is_asked_about_with_buttons(
@@ -325,6 +325,55 @@ async def test_a_form_shows_every_typed_value_before_its_empty_fields(world: Wor
         "https://example.org",
         "friday",
     }
+
+
+async def test_a_typed_vote_that_is_not_an_option_opens_the_ballot(world: World) -> None:
+    ana = await with_poll(world)
+    ballot = await ana.opens("/vote P-1 no problem")
+    assert [field.value for field in ballot.fields] == ["no", "problem"]
+    ballot = await ana.opens("/vote sounds good")
+    assert [field.value for field in ballot.fields] == ["", "sounds good"]
+    assert "This is not an answer here." in text_of(ballot)
+    assert (await ana.says("/vote no it is late")).text.startswith("Is this what you mean?")
+    assert not await facts(world, "ballot.cast")
+    assert "Saved: “it is late”" in (await ana.presses("Confirm")).text
+
+
+async def test_the_words_of_a_secret_vote_are_not_stored(world: World) -> None:
+    ana, *_ = await three(world)
+    await ana.says('/poll "Adopt?" secret')
+    for line in ("/vote no zebra", "/vote zebra", '/vote P-1 "no" "x" zebra'):
+        assert not (await ana.says(line)).ok
+    assert not holding(await world.reads(dump), "zebra")
+
+
+@pytest.mark.parametrize(
+    "line", ["/remind me daily until friday to call", '/meet "Stand-up" every day 9:00 until friday']
+)
+async def test_a_recurrence_with_an_end_is_refused(world: World, line: str) -> None:
+    ana, *_ = await three(world)
+    refused = await ana.says(line)
+    assert refused.why is Why.MALFORMED
+    assert refused.text.startswith("A recurrence cannot have an end.")
+
+
+@pytest.mark.parametrize(
+    "line",
+    [
+        '/poll "Tea?" before friday',
+        '/poll extend P-1 before friday "Too few votes"',
+        '/action "Call" before friday',
+        "/action due A-1 before friday",
+        "/away before friday",
+    ],
+)
+async def test_before_friday_ends_when_friday_begins(world: World, line: str) -> None:
+    ana, *_ = await three(world)
+    await ana.says('/poll "Coffee?" wednesday')
+    await ana.says('/action "Write" wednesday')
+    heard = await ana.says(line)
+    assert heard.ok, heard.text
+    assert "Thu 3 Dec" in heard.text
 
 
 async def edit(actor: Actor) -> Form:

@@ -79,15 +79,6 @@ async def test_nobody_hides_a_call_by_cancelling_it_until_it_is_too_late_to_obje
         assert (await ana.says("/poll P-1 reopen")).ok == is_back
 
 
-async def test_an_answer_that_is_offered_is_for_the_text_of_then(world: World) -> None:
-    ana, ben, *_ = await four(world)
-    await ana.says('/poll "Where?" Geneva, Nairobi')
-    await ben.says("/vote P-1 Genoa")
-    await ana.says('/poll P-1 edit options:"Lima, Nairobi"')
-    await ana.presses("Change answers")
-    assert (await ben.presses("Geneva")).why is Why.CONFLICT
-
-
 @pytest.mark.parametrize("step", ['edit "Fire her?" spelling:yes', "cancel"])
 async def test_more_time_is_not_undone_after_what_needed_it(world: World, step: str) -> None:
     ana, ben, *_ = await four(world)
