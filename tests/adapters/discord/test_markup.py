@@ -139,7 +139,7 @@ def test_a_channel_is_called_in_french_as_discord_calls_it() -> None:
     french = Reader("fr")
     assert write(Text("Remove a channel"), french, PLAIN) == "Retirer un salon"
     assert PLAIN.words("en este canal", Reader("es")) == "en este canal"
-    assert write(Text("There is no {name} here.", name="canal"), french, DiscordMarkup()).startswith("canal ")
+    assert write(Text("{name} is given twice.", name="canal"), french, DiscordMarkup()).startswith("canal ")
 
 
 def test_a_button_leads_to_a_message_and_a_text_to_copy_is_code() -> None:

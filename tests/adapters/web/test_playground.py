@@ -216,7 +216,7 @@ async def test_it_speaks_the_language_of_the_first_browser(playground: str) -> N
         page = await (await outside.get(playground)).text()
         assert '<html lang="fr">' in page
         assert "Interpréter chaque séance plénière en quatre langues" in page
-        answer = await outside.post(f"{playground}/do", data={"who": "Amina", "line": "/vote P-3 oui"})
+        answer = await outside.post(f"{playground}/do", data={"who": "Amina", "line": "/vote P-3 d'accord"})
         assert "Vous avez voté" in await answer.text()
 
 
