@@ -408,3 +408,11 @@ async def test_the_longest_lines_hold_up_nobody(world: World) -> None:
         for word in ("a ", ", ", "friday ", "and "):
             async with asyncio.timeout(PATIENCE):
                 await ana.says(line + word * ((LINE - len(line)) // len(word)))
+
+
+async def test_an_omitted_id_never_picks_one_of_several_entities_that_do_not_qualify(world: World) -> None:
+    ana, *_ = await three(world)
+    for line in ('/action "Book the room"', '/action "Send the report"', "/action done A-1 A-2 sure:yes"):
+        assert (await ana.says(line)).ok
+    form = await ana.opens("/action done")
+    assert form.path == "action done"
