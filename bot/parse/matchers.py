@@ -17,7 +17,7 @@ from bot.moments.periods import Period, read_period
 from bot.parse.date_ranges import read_range
 from bot.parse.lists import parse_list
 from bot.parse.spec import Param
-from bot.parse.tokenizer import LETTERED_ID, SEPARATORS, Token, is_quoted_text, join_tokens
+from bot.parse.tokenizer import LETTERED_ID, SEPARATORS, Token, join_tokens
 from bot.parse.values import says_yes
 from bot.text.vocabulary import one_of, pattern
 
@@ -55,17 +55,18 @@ def match_value(param: Param, tokens: Sequence[Token], *, is_named: bool = False
         tokens: Unquoted words, or a single quoted text.
         is_named: Whether the parameter's name precedes them.
     """
-    if any(token.is_quoted for token in tokens) and not is_quoted_text(tokens):
+    kind = param.kind
+    if (tokens[1:] or tokens[0].name) and any(token.is_quoted for token in tokens):
         return None
-    phrase, kind = join_tokens(tokens).rstrip(_TRAILING), param.kind
+    if isinstance(kind, Record) and param.syntax is not Syntax.PEOPLE:
+        return _match_ids(kind, tokens)
+    phrase = join_tokens(tokens).rstrip(_TRAILING)
     if isinstance(kind, Choice):
         items = parse_list(phrase) if kind.several else (phrase,)
         if items and all(kind.meant(item) is not None for item in items):
             return phrase
     if param.syntax is Syntax.PEOPLE:
         return _match_people(phrase.split())
-    if isinstance(kind, Record):
-        return _match_ids(kind, tokens)
     if is_id(tokens[0]) and not is_named:
         return None  # An id is never the beginning of another value.
     if param.is_date:
@@ -91,13 +92,14 @@ def _match_people(words: Sequence[str]) -> str | None:
 
 def _match_ids(kind: Record, tokens: Sequence[Token]) -> str | None:
     """Match `A-1`, or several ids with the same letter: `A-1, A-2 and A-3`."""
-    if not (is_id(tokens[0]) and is_id(tokens[-1])):
-        return None
-    tokens = [token for token in tokens if not _is_conjunction(token.raw)]
-    letter = kind.letter or tokens[0].value[0].upper()
-    if not all(is_id(token) and token.value[0].upper() == letter for token in tokens):
-        return None
-    return ", ".join(token.value.rstrip(_TRAILING) for token in tokens)
+    letter = kind.letter or tokens[0].value[:1].upper()
+    ids: list[str] = []
+    for index, token in enumerate(tokens):
+        if token.value[:1].upper() == letter and is_id(token):
+            ids.append(token.value.rstrip(_TRAILING))
+        elif not (0 < index < len(tokens) - 1 and _is_conjunction(token.raw)):
+            return None
+    return ", ".join(ids)
 
 
 def _is_date_value(param: Param, phrase: str, *, is_named: bool) -> bool:
