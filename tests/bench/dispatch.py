@@ -1,4 +1,4 @@
-"""`prepare` of a text command, beside discord.py's own dispatch of the same line to an empty command
+"""Parsing of a typed line, beside discord.py's own dispatch of the same line to an empty command
 with as many commands registered."""
 
 from __future__ import annotations

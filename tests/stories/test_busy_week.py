@@ -86,6 +86,7 @@ class Week:
         self.posts: list[tuple[datetime, Message]] = []
         self.edits = Counter[ChannelRef]()
         self._posted_at: dict[MessageRef, datetime] = {}
+        self._poll_ids: dict[str, str] = {}
 
     async def says(self, name: str, line: str, home: ChannelRef | None = None) -> Step:
         asked = self.world.person(name).request(line)
@@ -121,7 +122,7 @@ class Week:
         await self.says("ana", "/remind 'Comments to the regulator are due today' 'friday 10:00' to:group")
         for day in range(7):
             for question, how, _ in POLLS[day : day + 1]:
-                await self.says("ana", f"/poll open '{question}' {how}")
+                await self._open_poll(question, how)
             for text, owner, due in ACTIONS[3 * day : 3 * day + 3]:
                 await self.says("ana", f"/action add '{text}' who:@{owner} due:'{due}'")
             if day in (1, 2):
@@ -131,7 +132,8 @@ class Week:
                 await self._vote(question, answer)
             if day == 2:
                 await self.says(
-                    "fay", f"/object '{POLLS[2][0]}' 'It has no appeal against a ruling of the chairs.'"
+                    "fay",
+                    f"/object {self._poll_ids[POLLS[2][0]]} 'It has no appeal against a ruling of the chairs.'",
                 )
             if meets:
                 await self._meet(day)
@@ -139,18 +141,20 @@ class Week:
             yield day
             await self.world.passes_until(MONDAY + timedelta(days=day + 1))
 
+    async def _open_poll(self, question: str, settings: str) -> None:
+        await self.says("ana", f"/poll open '{question}' {settings}")
+        self._poll_ids[question] = f"P-{len(self._poll_ids) + 1}"
+
     async def _vote(self, question: str, answer: str) -> None:
         for name in PEOPLE[:14]:
-            await self.says(name, f"/poll vote '{question}' {answer}")
+            await self.says(name, f"/poll vote {self._poll_ids[question]} {answer}")
 
     async def _meet(self, day: int) -> None:
         if day == 0:
             await self.says("ana", "/meet 'thursday 14:00' 'Weekly call' link:https://call.example.org/wg")
         elif day == 1:
             parts = " | ".join(f"Recommendation {number}" for number in range(1, 11))
-            await self.says(
-                "ana", f"/poll open '{TEXT}' method:consent parts:'{parts}' closes:'saturday 12:00'"
-            )
+            await self._open_poll(TEXT, f"method:consent parts:'{parts}' closes:'saturday 12:00'")
             await self._vote(TEXT, "agree")
         elif day == 3:
             await self.world.passes(minutes=155)
