@@ -14,7 +14,7 @@ from itertools import islice
 from typing import Any, Final
 
 from adapters.web.quotes import html_as_text, own_words
-from bot.addresses import LONGEST_MAIL, mail_address
+from bot.addresses import normalize_email
 from bot.frozen import frozen
 
 MOST: Final = 256 * 1024
@@ -158,7 +158,8 @@ def _printable(name: str) -> str:
 def _valid(address: str) -> str:
     """Empty for what is no address."""
     try:
-        return mail_address(address[: LONGEST_MAIL + 1])
+        # Quotes are not stripped here: `'ana@example.org` must not pass for Ana's address.
+        return normalize_email(address)
     except ValueError:
         return ""
 

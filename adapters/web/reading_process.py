@@ -12,6 +12,7 @@ from dataclasses import astuple
 from typing import Final
 
 from adapters.web import incoming
+from bot.addresses import normalize_email
 
 MEMORY: Final = 512 * 1024 * 1024
 """Bytes for the whole process."""
@@ -22,6 +23,7 @@ def _serve(us: str, seconds: float) -> None:
     os.nice(10)
     with suppress(ValueError):  # macOS knows no such limit.
         resource.setrlimit(resource.RLIMIT_AS, (MEMORY, MEMORY))
+    normalize_email("warm-up@example.org")  # Load the validator now, outside the first email's time limit.
     answer: object = "ready"
     while True:
         sys.stdout.write(f"{json.dumps(answer)}\n")

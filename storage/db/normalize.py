@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 import unicodedata
 from collections.abc import Callable, Iterable
+from functools import lru_cache
 from typing import Final, TypeVar
 
 V = TypeVar("V")
@@ -33,12 +34,7 @@ def has_words(text: str, words: str) -> bool:
     return all(word in sought for word in words.split())
 
 
-_SHAPES: Final = str.maketrans(
-    # Capitals first, since some look like other letters when they are small: Greek Η is an H, and η an n.
-    "ΑΒΕΖΗΙΚΜΝΟΡΤΥΧАВЕЅЗІЈКМНОРСТУХԜαβγεικνορτυχωавеѕзіјкмнорстухѡԁԛһӏԝɑɡıɩʀɴᴀᴄᴇᴋᴍᴏᴘᴛᴜᴠᴡᴢ01|",
-    "abezhikmnoptyxabes3ijkmhopctyxwabyeikvoptuxwabes3ijkmhopctyxwdqhlwagiirnacekmoptuvwzoll",
-)
-"""Letters of other alphabets, and figures, that look like ours."""
+_DIGITS_AS_LETTERS: Final = str.maketrans("01|", "oll")
 _BRACKETS: Final = re.compile(r"[(\[{<].*?[)\]}>]|[(\[{<].*")
 
 
@@ -48,13 +44,36 @@ def in_brackets(name: str) -> list[str]:
 
 
 def likeness(name: str) -> str:
-    """What a name looks like: the same for all that people can take for each other. Without case, accents, signs and
-    blanks, and without what stands in brackets: "Ana (coordinator)" looks like "ana". A change here needs a
-    migration."""
-    seen = "".join(c for c in unicodedata.normalize("NFKC", name) if unicodedata.category(c) != "Cf")
-    seen = re.sub(r"(?<=[a-z])I|(?<=[A-Z])I(?=[a-z])", "l", _BRACKETS.sub("", seen))  # `AIi` is no Ali.
-    letters = "".join(c for c in folded(seen.translate(_SHAPES)).translate(_SHAPES) if c.isalnum())
-    return letters or folded(name)
+    """Return a key that is equal for names that a reader could confuse.
+
+    The key ignores case, accents, punctuation, spaces and anything in brackets, so "Ana (coordinator)" matches "ana".
+    It is stored in `seat.likeness`: a change here needs a migration.
+    """
+    letters = unicodedata.normalize("NFD", name)
+    seen = "".join(letter if letter.isascii() else _replace_confusable(letter) for letter in letters)
+    seen = re.sub(
+        r"(?<=[a-z])I|(?<=[A-Z])I(?=[a-z])", "l", _BRACKETS.sub("", seen)
+    )  # `AIi` looks like `Ali`.
+    return "".join(filter(str.isalnum, folded(seen).translate(_DIGITS_AS_LETTERS))) or folded(name)
+
+
+@lru_cache(maxsize=4096)
+def _replace_confusable(character: str) -> str:
+    """Return the Latin text that a character resembles (Unicode Technical Standard 39), if there is any."""
+    from disarm import normalize_confusables
+
+    if unicodedata.category(character) in ("Cf", "Mn"):
+        return ""
+    if character == "\N{CHEROKEE LETTER V}":
+        return "i"  # It resembles a dotted i, but disarm keeps its upper case, and an I inside a word counts as l.
+    plain = unicodedata.normalize("NFKD", character)
+    # The character's own shape comes first: Greek Η resembles H, but η resembles n. The other case is the fallback,
+    # so that Cyrillic Л and л get the same key although only one of them resembles a Latin letter.
+    for variant in (character, plain, plain.swapcase()):
+        latin = normalize_confusables(variant, digit_policy="tr39")
+        if re.fullmatch("[A-Za-z]", latin):
+            return latin
+    return normalize_confusables(plain.lower(), digit_policy="tr39")
 
 
 def matching(

@@ -14,7 +14,7 @@ from bot.boundary import Field, Form, Input, Reader, Reply, Suggestion
 from bot.parse.tokenizer import tokenize
 from bot.refusals import Fault, Why
 from bot.text import Code, Text, Words, listing, verbatim
-from bot.text.columns import ROOM, columns
+from bot.text.columns import ROOM, columns, wrapped
 from bot.text.plain import plain, plain_form, plain_reply, pressable
 
 AT = datetime(2026, 12, 1, 14, 0, tzinfo=UTC)
@@ -114,6 +114,12 @@ def test_columns() -> None:
     assert [columns(text) for text in ("", "abc", "é", "e\u0301", "田中", "ｱ", "\u2068سلام\u2069", "👍")] == [
         0, 3, 1, 1, 4, 1, 4, 2,
     ]  # fmt: skip
+
+
+@pytest.mark.parametrize("emoji", ["👩\u200d💻", "👍🏽", "🇬🇭", "❤\ufe0f"])
+def test_an_emoji_sequence_takes_two_columns_and_is_never_split(emoji: str) -> None:
+    assert columns(emoji) == 2
+    assert wrapped(emoji * 3, 4) == [emoji * 2, emoji]
 
 
 # Answers and forms

@@ -160,6 +160,15 @@ HLA = ListedPerson("Hla", address="hla@gov.example")
         ),
         ("Role,Stakeholder,E-mail\n,civil society,kaja@pano.example", [replace(KAJA, who="Kaja")]),
         ("E-mail\nhla@gov.example", [HLA]),
+        ("'hla@gov.example'", [HLA]),
+        ("“hla@gov.example”", [HLA]),
+        ("« hla@gov.example »", [HLA]),
+        ('Hla <"hla@gov.example">', [HLA]),
+        ("'hla@gov.example' <hla@gov.example>", [HLA]),
+        ("<mailto:hla@gov.example>", [HLA]),
+        ("'mailto:hla@gov.example'", [HLA]),
+        ("‘Kaja Petersen’ <'kaja@pano.example'>, civil society", [KAJA]),
+        ("o'neill@gov.example", [ListedPerson("O'Neill", address="o'neill@gov.example")]),
     ],
 )  # fmt: skip
 def test_e_mail_addresses_are_understood_however_they_are_written(
@@ -190,6 +199,12 @@ def test_a_spreadsheet_quotes_commas() -> None:
         "ana, government, member, Africa, " + "a" * 101,
         "a" * 200_000,
         "kaja@pano, government",
+        "kaja..petersen@pano.example",
+        ".kaja@pano.example",
+        "kaja@-pano.example",
+        "kaja@@pano.example",
+        "kaja@pano.example@gov.example",
+        "kaja@ pano.example",
         "kaja@pano.example, civil society, hla@gov.example, government",
     ],
 )

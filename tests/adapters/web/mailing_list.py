@@ -6,10 +6,10 @@ import asyncio
 from dataclasses import dataclass, field
 from email import message_from_bytes
 from email.message import EmailMessage
+from email.policy import default
 from email.utils import parseaddr
 
 from tests.adapters.web.post_office import US, PostOffice
-from tests.adapters.web.site import POLICY
 from tests.world import PATIENCE
 
 LIST = "dnswg@example.org"
@@ -28,7 +28,7 @@ class MailingList:
         self.office.site.letters.mailboxes[LIST] = self.takes
 
     async def takes(self, raw: bytes) -> None:
-        mail = message_from_bytes(raw, policy=POLICY)
+        mail = message_from_bytes(raw, policy=default)
         assert isinstance(mail, EmailMessage)
         name, address = parseaddr(str(mail["From"]))
         mail["List-Id"], mail["Precedence"] = "<dnswg.example.org>", "list"
@@ -51,7 +51,7 @@ class MailingList:
 
     async def hears(self, who: str, text: str, to: EmailMessage | None = None) -> None:
         """Somebody writes to the list."""
-        mail = EmailMessage(POLICY)
+        mail = EmailMessage(default)
         mail["From"], mail["To"] = who, LIST
         mail["Subject"] = f"Re: {to['Subject']}" if to else "Something else"
         if to is not None:

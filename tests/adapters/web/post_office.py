@@ -9,6 +9,7 @@ from collections.abc import AsyncIterator
 from contextlib import AsyncExitStack, asynccontextmanager
 from dataclasses import dataclass
 from email.message import EmailMessage
+from email.policy import default
 from email.utils import make_msgid
 from functools import cache
 
@@ -26,7 +27,7 @@ from pysasl import SASLAuth
 from pysasl.hashing import Cleartext
 
 from tests.adapters.program import free_port
-from tests.adapters.web.site import POLICY, Site, opened
+from tests.adapters.web.site import Site, opened
 from tests.world import PATIENCE
 
 US = "bot@example.org"
@@ -54,7 +55,7 @@ class PostOffice:
 
     def reply(self, to: EmailMessage, text: str, **headers: str) -> EmailMessage:
         """An answer as people write it. `headers`: others than usual, with `_` for `-`; empty for none."""
-        mail = EmailMessage(POLICY)
+        mail = EmailMessage(default)
         given = {
             "From": str(to["To"]), "To": US, "Subject": f"Re: {to['Subject']}",
             "Message-ID": make_msgid(domain="home.example"),

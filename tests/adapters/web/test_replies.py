@@ -173,7 +173,7 @@ async def test_what_is_not_certain_is_no_vote(office: PostOffice) -> None:
     ):  # fmt: skip
         await office.replies(letter, text)
         assert (await office.answer())["Subject"] == "Is this your vote?", text
-    for headers in ({"From": f"{KAJA}, {OTHER}"}, forged, {"From": OTHER}):
+    for headers in ({"From": f"{KAJA}, {OTHER}"}, forged, {"From": f"'{KAJA}"}, {"From": OTHER}):
         await office.replies(letter, "Yes", **headers)
         answers.append(await office.answer())
         assert (answers[-1]["To"], answers[-1]["Subject"]) == (KAJA, "Was that you?"), "never to the sender"
