@@ -3,9 +3,7 @@ name: convenor
 
 services:
   convenor:
-    build:
-      context: .
-      dockerfile: docs/deploy/Containerfile
+    build: .
     restart: unless-stopped
     read_only: true
     tmpfs: [/tmp]

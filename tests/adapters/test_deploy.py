@@ -1,4 +1,4 @@
-"""What keeps Convenor running: the container file and the unit of systemd in docs/deploy."""
+"""Deployment files: the Dockerfile, and the systemd unit in docs/deploy."""
 
 from __future__ import annotations
 
@@ -17,8 +17,8 @@ import pytest
 
 from tests.adapters.program import ROOT, environment, free_port, piped
 
-DEPLOY = ROOT / "docs" / "deploy"
-CONTAINER, UNIT = DEPLOY / "Containerfile", DEPLOY / "convenor.service"
+DOCKERFILE = ROOT / "Dockerfile"
+UNIT = ROOT / "docs" / "deploy" / "convenor.service"
 NAME = "convenor-test"
 LONGEST = 540
 """Seconds for one step of a container. The first one fetches its base, and installs all packages."""
@@ -35,7 +35,7 @@ Run = Callable[[Sequence[str]], int]
 
 
 def steps(kind: str) -> list[str]:
-    return re.findall(rf"^{kind} (.*)$", CONTAINER.read_text("utf-8"), re.MULTILINE)
+    return re.findall(rf"^{kind} (.*)$", DOCKERFILE.read_text("utf-8"), re.MULTILINE)
 
 
 def listed(kind: str) -> list[str]:
@@ -69,12 +69,18 @@ def answers(run: Run) -> None:
 @pytest.mark.timeout(2 * LONGEST)
 def test_the_container_starts() -> None:
     name = engine()
-    assert code(name, "build", "--file", CONTAINER, "--tag", NAME, ".") == 0
+    assert code(name, "build", "--tag", NAME, ".") == 0
     assert code(name, "run", "--detach", "--name", NAME, NAME) == 0
     try:
         answers(lambda words: code(name, "exec", NAME, *words))
     finally:
         code(name, "rm", "--force", NAME)
+
+
+def test_the_build_context_has_only_what_the_dockerfile_copies() -> None:
+    rules = re.findall(r"^[^#\n].*", (ROOT / ".dockerignore").read_text("utf-8"), re.MULTILINE)
+    assert rules[0] == "*"
+    assert {rule[1:] for rule in rules if rule.startswith("!")} == {step.split()[0] for step in steps("COPY")}
 
 
 @pytest.mark.slow

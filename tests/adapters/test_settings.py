@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 from pathlib import Path
 
 import pytest
@@ -25,6 +26,27 @@ def test_without_anything_set_there_are_defaults(tmp_path: Path) -> None:
     assert settings.database_url.get_secret_value() == "sqlite:///convenor.db"
     assert (settings.web_host, settings.web_port, settings.web_url) == ("127.0.0.1", 8321, None)
     assert settings.platforms == {}
+
+
+ENV_EXAMPLE = (Path(__file__).parents[2] / ".env.example").read_text("utf-8")
+
+
+def test_the_example_file_lists_every_setting_once() -> None:
+    assert sorted(re.findall(r"^#?(\w+)=", ENV_EXAMPLE, re.MULTILINE)) == sorted(NAMES)
+
+
+def test_a_copy_of_the_example_file_changes_nothing(tmp_path: Path) -> None:
+    defaults = read_settings(tmp_path)
+    (tmp_path / ".env").write_text(ENV_EXAMPLE, "utf-8")
+    assert read_settings(tmp_path) == defaults
+
+
+def test_the_example_values_are_valid_and_show_the_defaults(tmp_path: Path) -> None:
+    (tmp_path / ".env").write_text(re.sub(r"(?m)^#(?=\w+=)", "", ENV_EXAMPLE), "utf-8")
+    settings = read_settings(tmp_path)
+    assert settings.mail_from == "convenor@example.org"
+    for name, field in Settings.model_fields.items():
+        assert field.default in (None, getattr(settings, name)), name
 
 
 def test_the_names_are_those_of_the_design_and_more() -> None:

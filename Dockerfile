@@ -1,4 +1,4 @@
-# Convenor in a container. What people write and vote is in /data. Nothing else has to be written.
+# Convenor writes only to /data, so the rest of the container can be read-only.
 FROM python:3.13-slim
 WORKDIR /convenor
 COPY requirements.txt ./
@@ -10,7 +10,7 @@ COPY storage storage
 COPY docs docs
 RUN python -m compileall -q . && useradd --uid 1000 convenor && mkdir /data && chown convenor /data && chmod 700 /data
 RUN printf '#!/bin/sh\nexec python -m bot "$@"\n' > /usr/local/bin/convenor && chmod +x /usr/local/bin/convenor
-USER convenor
+USER 1000
 WORKDIR /data
 VOLUME /data
 ENV PYTHONPATH=/convenor CONVENOR_WEB_HOST=0.0.0.0
