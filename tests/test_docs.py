@@ -5,6 +5,7 @@
 - ```console blocks are typed into `convenor console`, all of a file in one session.
 - ```text blocks show what the run block before them prints, however the lines are broken; `…` on a line
   of its own stands for what is left out.
+- ```transcript blocks are both at once: lines at the margin are played, and indented lines are excerpts of the replies.
 - Commands, subcommands, Make targets, environment variables and links have to exist.
 """
 
@@ -51,6 +52,7 @@ DOCUMENTS = [
     ROOT / "CONTRIBUTING.md",
     ROOT / "CHANGELOG.md",
     ROOT / "SECURITY.md",
+    ROOT / "CODE_OF_CONDUCT.md",
     *sorted((ROOT / "docs").rglob("*.md")),
 ]
 _FENCE = re.compile(r"^```(\w*)[^\n]*\n(.*?)^```$", re.DOTALL | re.MULTILINE)
@@ -86,9 +88,20 @@ class Block:
 @cache
 def blocks(document: Path) -> list[Block]:
     text = document.read_text(encoding="utf-8")
-    return [
+    fenced = (
         Block(found[1], found[2], text.count("\n", 0, found.start(2)) + 1) for found in _FENCE.finditer(text)
+    )
+    return [
+        part
+        for block in fenced
+        for part in (split_transcript(block) if block.kind == "transcript" else [block])
     ]
+
+
+def split_transcript(block: Block) -> Iterator[Block]:
+    """Yield a `play` block for each command, and a `text` block for each excerpt of its reply."""
+    for number, line in enumerate(block.text.splitlines(), block.line):
+        yield Block("text" if line.startswith(" ") else "play", line, number)
 
 
 @cache
