@@ -4,6 +4,7 @@ some answers are shown."""
 from __future__ import annotations
 
 import asyncio
+import shutil
 from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
@@ -35,11 +36,16 @@ BREATH = 0.3
 
 BOLD, PLAIN = "\x1b[1m", "\x1b[0m"
 
-TO_TRY = (
-    (Code("make run"), Text("opens such a group in your browser")),
-    (Code(".venv/bin/convenor console"), Text("opens Convenor in this terminal")),
-    (Code(Text('/group create "Tea Club"')), Text("there, starts a group of your own")),
-)
+
+def _list_next_steps() -> list[tuple[Code, Text]]:
+    """List commands to try. A checkout has no `convenor` on the path, and an installed program has no Makefile."""
+    is_installed = shutil.which("convenor") is not None
+    run, program = ("convenor run", "convenor") if is_installed else ("make run", ".venv/bin/convenor")
+    return [
+        (Code(run), Text("opens such a group in your browser")),
+        (Code(f"{program} console"), Text("opens Convenor in this terminal")),
+        (Code(Text('/group create "Tea Club"')), Text("there, starts a group of your own")),
+    ]
 
 
 @frozen
@@ -174,7 +180,10 @@ class _Teller:
     async def ends(self) -> None:
         self._gap()
         self.write(f"{self._written(Text('Three things to try now:'))}\n\n")
-        lines = [(self._written(Text("{line}", line=line)), self._written(about)) for line, about in TO_TRY]
+        lines = [
+            (self._written(Text("{line}", line=line)), self._written(about))
+            for line, about in _list_next_steps()
+        ]
         widest = max(columns(line) for line, _ in lines)
         for line, about in lines:
             self.write(f"  {padded(line, widest)}   {about}\n")

@@ -52,6 +52,12 @@ async def test_it_takes_about_a_minute_and_fits_a_narrow_terminal(story_url: str
     assert ["", ""] not in [lines[place : place + 2] for place in range(len(lines) - 1)]
 
 
+def test_it_suggests_commands_that_work_for_this_installation(tmp_path: Path) -> None:
+    assert "  make run " in convenor("demo", folder=tmp_path, PATH=str(tmp_path)).stdout
+    (tmp_path / "convenor").touch(0o755)
+    assert "  convenor run " in convenor("demo", folder=tmp_path, PATH=str(tmp_path)).stdout
+
+
 def test_where_nobody_watches_it_does_not_wait(tmp_path: Path) -> None:
     assert arguments.read(["demo", "--fast"]).fast, "the same for those who watch"
     done = convenor("demo", folder=tmp_path)
