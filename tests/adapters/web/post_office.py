@@ -12,6 +12,7 @@ from email.message import EmailMessage
 from email.policy import default
 from email.utils import make_msgid
 from functools import cache
+from typing import Any
 
 import pytest
 from aiosmtplib import send
@@ -19,7 +20,7 @@ from pymap.backend.dict import DictBackend
 from pymap.backend.dict.filter import FilterSet
 from pymap.backend.dict.mailbox import MailboxData, MailboxSet, Message
 from pymap.concurrent import Event
-from pymap.imap import IMAPService
+from pymap.imap import IMAPServer, IMAPService
 from pymap.parsing.message import AppendMessage
 from pymap.parsing.specials.flag import Flagged, Seen
 from pymap.selected import SelectedMailbox
@@ -33,6 +34,8 @@ from tests.world import PATIENCE
 US = "bot@example.org"
 _WAYS_TO_SIGN_IN = SASLAuth.defaults()
 _UPDATE_SELECTED = MailboxData.update_selected
+_SERVE = IMAPServer.__call__
+_CONNECTIONS: set[object] = set()
 
 
 @dataclass(slots=True)
@@ -117,6 +120,15 @@ async def _update_selected(
     return await _UPDATE_SELECTED(box, selected, wait_on=None if has_news else wait_on)
 
 
+async def _serve(server: IMAPServer, *connection: Any) -> None:
+    """Keep a reference to the connection's task. pymap keeps none, so garbage collection could end the connection."""
+    _CONNECTIONS.add(task := asyncio.current_task())
+    try:
+        await _SERVE(server, *connection)
+    finally:
+        _CONNECTIONS.discard(task)
+
+
 @cache
 def _port() -> int:
     """Always the same: then a site can begin as the one before did (beginnings.py)."""
@@ -140,6 +152,7 @@ async def opened_office(database: str) -> AsyncIterator[PostOffice]:
         # For each connection pymap would look through all installed packages.
         patch.setattr(type(config), "tls_auth", _WAYS_TO_SIGN_IN)
         patch.setattr(MailboxData, "update_selected", _update_selected)
+        patch.setattr(IMAPServer, "__call__", _serve)
         await backend.start(stack)
         await IMAPService(backend, config).start(stack)
         site = await stack.enter_async_context(opened(database, CONVENOR_IMAP_URL=url))
