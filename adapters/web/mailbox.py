@@ -169,20 +169,24 @@ def _wait(box: BaseMailBox) -> None:
     pieces."""
     from imap_tools.idle import get_socket_poller
 
-    sock = box.client.sock
-    file = getattr(box.client, "_file", None) or vars(box.client)["file"]  # Python 3.14 has renamed it.
     box.idle.start()  # type: ignore[no-untyped-call]
-    before = sock.gettimeout()
-    sock.settimeout(0)
-    try:
-        is_told = bool(file.peek(1))  # It came together with the line before.
-    except OSError:
-        is_told = False
-    finally:
-        sock.settimeout(before)
-    if not is_told:
-        get_socket_poller(sock, IDLE)
+    if not _has_buffered_input(box.client):
+        get_socket_poller(box.client.sock, IDLE)
     box.idle.stop()  # type: ignore[no-untyped-call]
+
+
+def _has_buffered_input(client: IMAP4) -> bool:
+    """Check for data that arrived with the previous line. Polling the socket would miss it."""
+    if "_readbuf" in vars(client):  # From Python 3.14, imaplib has its own buffer instead of a buffered file.
+        return any(vars(client)["_readbuf"])
+    timeout = client.sock.gettimeout()
+    client.sock.settimeout(0)
+    try:
+        return bool(vars(client)["file"].peek(1))
+    except OSError:
+        return False
+    finally:
+        client.sock.settimeout(timeout)
 
 
 def _new(box: BaseMailBox, last: int, now: datetime) -> list[int]:
