@@ -37,7 +37,9 @@ GLOSSARY = (
     ),
     Term(
         Text("Consensus"),
-        Text("In a call for consensus, no reply counts as agreement. One open objection blocks it."),
+        Text(
+            "In a call for consensus, members who do not reply count as agreeing. One open objection blocks it."
+        ),
         Text('/call "Adopt the draft" friday'),
     ),
     Term(

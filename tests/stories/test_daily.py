@@ -146,7 +146,7 @@ async def test_a_call_says_in_the_message_that_no_reply_counts(world: World) -> 
     await seated(world, ana=GOVERNMENT, ben=CIVIL)
     await world.person("ana").says('/call "Adopt the draft" thursday')
     (message,) = (await world.passes(days=1)).told("ben")
-    assert "If you do not reply, that counts as agreement." in message
+    assert "If you do not reply, you count as agreeing." in message
 
 
 async def test_each_thing_is_told_once(world: World) -> None:

@@ -110,7 +110,7 @@ def save(
     after = effect.readings.get(poll.id, "")
     digest = {"digest": next(iter(readings.read(after).shown))} if after else {}
     seq = add_entry(call, poll, _ENTRIES[kind], call.seat.number, {**facts, **digest}, reason=reason)
-    # Where no reply counts as agreement, people may have answered by saying nothing.
+    # Where silence counts as agreement, people may have answered by saying nothing.
     had_silence = rules_of(poll).assents and call.at - poll.opens_at >= _UNREAD_FOR
     if not effect.affected and (kind is ChangeKind.TRANSLATED or not (had_silence or is_answered(tx, poll))):
         return

@@ -149,7 +149,7 @@ def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
         if field.name == "closes" and not field.value:
             return replace(field, value="in 1 week", at=in_a_week(call.at, call.reader.zone), required=True)
         if form.path == "call" and not rules_of_calls(call).assents:
-            field = replace(field, hint=None)  # It says that no reply counts as agreement.
+            field = replace(field, hint=None)  # It says that silence counts as agreement.
         return replace(field, value=field.value or old.get(field.name, ""))
 
     if call.account.platform == MAILED and form.path in (Open.path, commands.Call.path):

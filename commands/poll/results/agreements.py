@@ -44,7 +44,7 @@ def unopposed(tx: Session, poll: Poll, at: datetime) -> Evidence | None:
     if counted.against or is_cut_short or (has_quorum and counted.too_few):
         return None
     if not backers - {poll.opener} or len(backers) < max(needed, rules.least):
-        # Few calls take attendance. Where no reply counts as agreement, the word of who would declare it is enough.
+        # Few calls take attendance. Where silence counts as agreement, the word of who would declare it is enough.
         return counted if counted.assents and poll.opener in trusted else None
     in_favour = max(counted.in_favour or 0, len(backers))
     silent = min(counted.silent, counted.seats - in_favour)

@@ -34,7 +34,7 @@ class Evidence:
     against: int | None
     """Without those who gave up their objection."""
     assents: bool
-    """Whether no reply counts as agreement."""
+    """Whether silence counts as agreement."""
     too_few: bool = False
     """Whether too few voted for any result."""
     open_objections: int = 0

@@ -130,7 +130,7 @@ class Traits:
     """Everybody is told at once who gives this answer."""
     secrecy: Secrecy = Secrecy.MAY
     assents: bool = False
-    """Whether no reply counts as agreement."""
+    """Whether silence counts as agreement."""
     decides: bool = True
     """Otherwise people read the result and decide."""
 

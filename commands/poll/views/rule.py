@@ -164,7 +164,7 @@ def _method(rules: Rules) -> list[Words]:
 
 def _silence(rules: Rules) -> tuple[Words, ...]:
     if rules.assents:
-        return (Text("No reply counts as agreement."),)
+        return (Text("Members who do not reply count as agreeing."),)
     return () if rules.threshold else (Text("Somebody must agree."),)
 
 
