@@ -255,6 +255,9 @@ class Select:
     param: str
     options: tuple[Option, ...]
     most: int = 1
+    selected: str = ""
+    """The value of the option that the message shows. The row of buttons below the menu then acts on the selection:
+    each of them has this value for `param`. A chat redraws the message at each pick. A page submits both together."""
 
     @property
     def asking(self) -> Button:

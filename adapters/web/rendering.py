@@ -126,12 +126,21 @@ class Renderer:
         """Blocks one below the other; `level` is that of their headings."""
         written: list[str] = []
         in_list = False
+        previous: Block | None = None
         for block in blocks:
             if isinstance(block, Entry) != in_list:
                 in_list = not in_list
                 written.append('<ul class="list">' if in_list else "</ul>")
-            if drawn := self._block(block, level):
+            if (
+                isinstance(block, Buttons)
+                and isinstance(previous, Select)
+                and previous.selected
+                and self.hidden
+            ):
+                written[-1] = self._select(previous, block.buttons)
+            elif drawn := self._block(block, level):
                 written.append(drawn)
+            previous = block
         return Html("\n".join((*written, "</ul>") if in_list else written))
 
     def page(self, blocks: Sequence[Block], beside: Html | Markup = NOTHING, cited: Html = NOTHING) -> Html:
@@ -352,18 +361,30 @@ class Renderer:
         listed = "".join(f"<li>{item}</li>" for item in items)
         return self._form(f'<p class="small">{self.say(menu.label)}</p><ul class="menu">{listed}</ul>')
 
-    def _select(self, select: Select) -> str:
-        """All options at once, each with what is said about it; ticks where several may be picked."""
-        kind = "checkbox" if select.most > 1 else "radio"
+    def _select(self, select: Select, actions: Sequence[Button] = ()) -> str:
+        """Render all options as radio buttons, or as checkboxes where several may be picked.
+
+        `actions` are further submit buttons of the same form, so they act on what the reader has selected.
+        """
+        kind = 'type="checkbox"' if select.most > 1 else 'type="radio" required'
         picks = "".join(
-            f'<label class="pick"><input type="{kind}" name="pick" value="{escape(option.value)}">'
+            f'<label class="pick"><input {kind} name="pick" value="{escape(option.value)}"'
+            f"{' checked' if option.value == select.selected else ''}>"
             f"<span>{self.say(option.label)}{self._about(option.about)}</span></label>"
             for option in select.options
         )
-        token = escape(pack(select.path, select.values, select.param))
-        send = f'<button class="go" name="select" value="{token}">{self.say(Text("Send"))}</button>'
+
+        def submit(button: Button, style: str = "") -> str:
+            values = tuple(value for value in button.values if value[0] != select.param)
+            payload = escape(pack(button.path, values, select.param))
+            return f'<button{style} name="select" value="{payload}">{self.say(button.label)}</button>'
+
+        label = Text("Show summary") if select.selected else Text("Send")
+        buttons = " ".join(
+            (submit(replace(select.asking, label=label), ' class="go"'), *map(submit, actions))
+        )
         return self._form(
-            f"<fieldset><legend>{self.say(select.label)}</legend>{picks}</fieldset><p>{send}</p>"
+            f'<fieldset><legend>{self.say(select.label)}</legend>{picks}</fieldset><p class="row">{buttons}</p>'
         )
 
     def _about(self, words: Words | None) -> str:

@@ -33,6 +33,9 @@ HEADERS: Final = {
     "Permissions-Policy": "interest-cohort=()",
 }
 """On every answer that does not say otherwise."""
+HSTS: Final = {"Strict-Transport-Security": "max-age=31536000"}
+"""On every response behind HTTPS (RFC 6797). Subdomains are left out, because they may belong to other services."""
+_RETRY_SOON: Final = {"Retry-After": "5"}
 MOST = 1024 * 1024
 """Bytes of a request. aiohttp refuses more with 413, too, where nobody said before how long it is."""
 LARGE = 64 * 1024
@@ -56,6 +59,10 @@ class Server:
     port: int
     proxy: str | None = None
     """Its address or its network, if one stands before us: it says who asks."""
+    is_https: bool = False
+    """Whether the public address is an HTTPS one."""
+    is_starting: bool = False
+    """Whether routes are still being added. Until then, an unknown path gets 503 instead of 404."""
     ready: dict[str, Ready] = field(default_factory=dict)
     patience: float = PATIENCE
     """Seconds for a request to come."""
@@ -106,6 +113,10 @@ class Server:
             self._free = False
         return self._free
 
+    def finish_starting(self) -> None:
+        """Mark the routes as complete."""
+        self.is_starting = False
+
     async def stop(self) -> None:
         if self._listening is not None:
             self._listening.close()
@@ -125,7 +136,10 @@ class Server:
             guarded.arrived()
         async with self._turns.of(origin.crowd) as turn:
             guarded.begins()
-            return refused or await self._answer_whole(request, body, origin.address, turn.ends)
+            response = refused or await self._answer_whole(request, body, origin.address, turn.ends)
+        if self.is_https:
+            response.headers.update(HSTS)
+        return response
 
     async def _body(self, request: web.BaseRequest, guarded: Guarded, crowd: str) -> bytes:
         if not request.body_exists:
@@ -145,6 +159,9 @@ class Server:
             return await self._health(path, request.method, is_direct=self._origins.is_direct(request))
         method = "GET" if request.method == "HEAD" else request.method
         answer = self._served.get((method, path))
+        if answer is None and self.is_starting:
+            text = "Convenor is starting. Try again in a few seconds."
+            return web.Response(status=503, text=text, headers={**HEADERS, **_RETRY_SOON})
         if answer is None:
             exactly = any(path == each for _, each in self._served)
             answer = None if exactly else self._at(method, path)
@@ -181,6 +198,8 @@ class Server:
             checks = dict(self.ready)  # Platforms may be added meanwhile.
             answers = await asyncio.gather(*map(_trouble, checks.values()))
             wrong = {name: answer for name, answer in zip(checks, answers, strict=True) if answer}
+            if self.is_starting:
+                wrong = {**wrong, "server": "Convenor is starting."}
         told: dict[str, object] = {"ok": not wrong, **({"wrong": wrong} if wrong else {})}
         if is_direct and self._origins.unnamed:
             told[UNNAMED] = self._origins.unnamed  # For `convenor check`.

@@ -62,13 +62,15 @@ _MAIL: Final = Markup("""<form method="post" action="/in">{once}
 value="{mail}"><button class="go">{send}</button></p>
 </form>
 """)
-_ADDRESS: Final = Markup("""<label class="q" for="mail">{label}</label>
-<p class="row"><input id="mail" name="mail" type="email" autocomplete="email" maxlength="254" value="{mail}">\
+_ADDRESS: Final = Markup("""<form method="post" action="/in">{once}
+<label class="q" for="mail">{label}</label>
+<p class="row"><input id="mail" name="mail" type="email" autocomplete="email" required maxlength="254" value="{mail}">\
 <button name="do" value="mail">{use}</button></p>
+</form>
 """)
 _BESIDE: Final = Markup("""
-<form method="post" action="/in">{once}
-{address}<p class="row"><button name="do" value="keep">{keep}</button> <button name="do" value="out">{out}</button> \
+{address}<form method="post" action="/in">{once}
+<p class="row"><button name="do" value="keep">{keep}</button> <button name="do" value="out">{out}</button> \
 <button name="do" value="end">{end}</button></p>
 </form>""")
 
@@ -176,9 +178,10 @@ class SignIn(Generic[T]):
             return write(words, reader, _PLAIN)
 
         label, use = say(Text("Your e-mail address")), say(Text("Use this address"))
+        once = hidden(once=self._links.page(who))
         return _BESIDE.format(
-            once=hidden(once=self._links.page(who)),
-            address=_ADDRESS.format(label=label, mail=await self.address_of(who), use=use) if self.works else "",
+            once=once,
+            address=_ADDRESS.format(once=once, label=label, mail=await self.address_of(who), use=use) if self.works else "",
             keep=say(Text("Keep me signed in on this device")), out=say(Text("Sign out on this device")),
             end=say(Text("End all my links")),
         )  # fmt: skip

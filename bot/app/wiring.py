@@ -181,7 +181,10 @@ async def run(settings: Settings, url: str, say: Callable[[str], None], greet: C
         url, {**gateways, webhooks.PLATFORM: web.webhooks}, clock=clock, web=web.links if has_pages else None,
         forgets_after=settings.forget,
     )  # fmt: skip
-    server = Server(settings.web_host, settings.web_port, settings.trusted_proxy)
+    is_https = web.links.url.startswith("https://")
+    server = Server(
+        settings.web_host, settings.web_port, settings.trusted_proxy, is_https=is_https, is_starting=True
+    )
     secret = settings.secret_key.get_secret_value() if settings.secret_key else None
     services = Services(
         engine=app.engine, vault=StoredVault(app.store, secret), clock=clock, serve=server.serve,
@@ -206,6 +209,8 @@ async def run(settings: Settings, url: str, say: Callable[[str], None], greet: C
         gc.freeze()  # The platforms are loaded now, too: nobody has to wait while Python looks through them.
         tasks = {asyncio.create_task(platform.run(services), name=platform.name) for platform in served}
         pages = asyncio.create_task(web.run(services), name=web.name)
+        # The web platform adds its routes before it first waits, and callbacks run in the order of scheduling.
+        asyncio.get_running_loop().call_soon(server.finish_starting)
         if greeting := await web.greeting(services):
             greet(greeting)
         # The web alone keeps us running only if there is e-mail.

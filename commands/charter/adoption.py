@@ -12,7 +12,10 @@ from bot.blocks import Button, button
 from bot.boundary import Door, Form, Reply
 from bot.charters import Charter, read_charter
 from bot.feature import Call, Ending
-from bot.offers import too_late, undo
+from bot.offers import YES, too_late, undo
+from bot.parse import drafts
+from bot.parse.spec import GROUP, spec_of
+from bot.parse.values import KEY_MARK
 from bot.people import Stage
 from bot.record.chain import Canonical
 from bot.refusals import Refusal, WindowNeeded
@@ -28,7 +31,8 @@ from commands.poll.api import asking
 from commands.poll.api.asking import group_rules
 from storage import outbox, record
 from storage.groups import groups
-from storage.polls import charters, consequences, polls, rolls
+from storage.polls import charters, consequences, rolls
+from storage.polls.charters import StoredCharter
 from storage.session import Session
 
 _ASK = Text("Ask the group")
@@ -46,6 +50,11 @@ def propose(call: Call[Session], command: Propose) -> Reply:
         command = replace(command, overrides=(*command.overrides, *own))
     back = (*group.mark, ("preset", stored.preset), ("overrides", stored.overrides))
     confirm = button(_ASK, Propose.path, group.id, preset=command.preset.preset, sure="yes")
+    if command.overrides and group.stage is not Stage.FORMING and not command.sure:
+        # Overrides can be too long for a button.
+        typed = " | ".join(map(str, command.overrides))
+        given = {**dict(confirm.values), GROUP: f"{KEY_MARK}{group.id}", "overrides": typed}
+        confirm = Button(_ASK, YES, (("draft", drafts.keep(call, spec_of(Propose), given)),))
     return _change(call, command, confirm, undo(Propose.path, *(value for value in back if value[1])))
 
 
@@ -58,11 +67,10 @@ def _change(call: Call[Session], command: Propose, confirm: Button, undoing: tup
     stored = charters.in_force(tx, group.id)
     if stored.rules == rules:
         raise Refusal(Text("Your group uses these rules already."))
-    if call.is_undo and (group.stage is not Stage.FORMING or polls.listed(tx, group.id, "open", None, 1)):
-        others = button(Text("Other rules"), "group charter", group.id, preset=stored.preset)
-        raise too_late(Text("A poll was opened under these rules."), others)
+    if call.is_undo:
+        _require_can_undo(call, stored)
     if group.stage is not Stage.FORMING and call.request.door in (Door.PRESS, Door.FORM) and not command.sure:
-        return views.asks(confirm)
+        return views.asks(confirm, wanted)
     key = call.key()
     facts: dict[str, Canonical] = {"preset": wanted.preset, "rules": wanted.to_json()}
     if overrides:
@@ -91,6 +99,15 @@ def _change(call: Call[Session], command: Propose, confirm: Button, undoing: tup
         facts={"poll": short, **facts},
     )  # fmt: skip
     return views.proposed(short, wanted)
+
+
+def _require_can_undo(call: Call[Session], in_force: StoredCharter) -> None:
+    """Check that no poll depends on the rules in force, and that a coordinator may still change them."""
+    others = button(Text("Other rules"), "group charter", call.group.id, preset=in_force.preset)
+    if charters.count_polls(call.tx, call.group.id, in_force.id):
+        raise too_late(Text("A poll was opened under these rules."), others)
+    if call.group.stage is not Stage.FORMING:
+        raise too_late(Text("Members change these rules by a poll."), others)
 
 
 def set_turnout(call: Call[Session], command: SetTurnout) -> Reply:

@@ -193,7 +193,9 @@ def preset(
         (
             Heading(rules_name(charter)),
             *(all_terms(charter) if whole else (Paragraph(how(charter)),)),
-            Select(Text("Other rules"), "group charter", group.mark, "preset", options),
+            Select(
+                Text("Other rules"), "group charter", group.mark, "preset", options, selected=charter.preset
+            ),
             *((Buttons(tuple(buttons)),) if buttons else ()),
             Small(Text("Your group uses {rules}.", rules=rules_name(current))),
         )
@@ -214,10 +216,11 @@ def announced(group: Group, rules: Charter) -> tuple[Block, ...]:
     return Paragraph(changed), Buttons((button(Text("How we decide"), "group charter", group.id),))
 
 
-def asks(confirm: Button) -> Reply:
+def asks(confirm: Button, rules: Charter) -> Reply:
     """Before the members are asked."""
     question = Text("Members vote on this for 7 days. Half of them must take part.")
-    return Reply.of(question, confirm, Button(Text("Keep our rules"), NO))
+    buttons = Buttons((confirm, Button(Text("Keep our rules"), NO)))
+    return Reply((Heading(rules_name(rules)), Paragraph(question), buttons))
 
 
 def proposed(poll: str, rules: Charter) -> Reply:
