@@ -25,6 +25,8 @@ class WebhookRequest:
     secret: str = field(repr=False)
     body: str
     since: datetime | None
+    is_paused: bool = False
+    """It becomes a dead letter, which is sent when a coordinator resumes the webhook."""
 
 
 def may_reach(address: str, allowed: Networks, *, is_encrypted: bool) -> bool:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from bot.feature import Feature
 from commands import (
+    account,
     action,
     charter,
     decision,
@@ -20,6 +21,7 @@ from commands import (
     place,
     poll,
     privacy,
+    recipient,
     record,
     reminder,
     report,
@@ -56,4 +58,6 @@ FEATURES: tuple[Feature[Session], ...] = (
     glossary.feature,
     token.feature,
     webhook.feature,
+    recipient.feature,
+    account.feature,
 )

@@ -34,6 +34,8 @@ class Digest(Model):
     """Of a report: the key of a group, or an e-mail address."""
     questions: KeptText = Field(default="", sa_column_kwargs={"server_default": ""})
     """Those of the receiver, one per line."""
+    owner_number: int = Field(sa_column_kwargs={"server_default": sa.text("0")})
+    """The participant who answers for the receiver (storage/recipients.py)."""
 
 
 class DigestRow(Digest, table=True):
@@ -52,7 +54,7 @@ def add(
     before = at - datetime.resolution
     tx.write_new(
         _ADD, key=key, group_id=group_id, audience=audience, rule=rule, starts_at=at, due_at=due_at, told_from=before,
-        told_at=before, sent=0, sent_to="", questions="",
+        told_at=before, sent=0, sent_to="", questions="", owner_number=0,
     )  # fmt: skip
 
 

@@ -28,6 +28,8 @@ class Webhook(Model):
     number: int
     host: KeptText
     since: datetime = moment()
+    owner_number: int = Field(sa_column_kwargs={"server_default": sa.text("0")})
+    """The participant who answers for it (storage/recipients.py)."""
 
     @property
     def address(self) -> str:

@@ -19,11 +19,11 @@ from adapters.web.limits import RateLimit
 from adapters.web.links import Pass
 from adapters.web.origin import network
 from adapters.web.starting import Starting
-from bot.addresses import AccountRef, ChannelRef
+from bot.addresses import ChannelRef
 from bot.boundary import Answer, Door, Form, PlatformFacts, Request
 from bot.daily import MAILED
 from bot.platforms import HttpRequest, HttpResponse, Services
-from bot.ports import T, Unavailable
+from bot.ports import T, TokenGrant, Unavailable
 from bot.refusals import Why
 from bot.system import new_key
 from bot.text import Words
@@ -79,17 +79,16 @@ class Api(Generic[T]):
     async def answer(self, arrived: HttpRequest) -> HttpResponse:
         scheme, _, secret = arrived.headers.get("authorization", "").partition(" ")
         try:
-            owner = await self._engine.store.read(lambda tx: tx.token_owner(secret.strip()))
+            grant = await self._authenticate(secret.strip()) if scheme.casefold() == "bearer" else None
         except Unavailable:
             return self._refused(503, Why.BUSY, "The database cannot be reached. Try again in a minute.")
-        account, name = owner if owner and scheme.casefold() == "bearer" else (None, "")
-        who = str(account) if account else f"network {network(arrived.address)}"
+        who = str(grant.account) if grant else f"network {network(arrived.address)}"
         if self._requests.holds(who):
             text = f"These were {A_MINUTE} requests in a minute. Try again in a minute."
             return self._refused(429, Why.BUSY, text, {"Retry-After": "60"})
         self._requests.count(who)
-        if account is None:
-            text = "Send a token: “Authorization: Bearer …”. This one is missing, wrong or revoked."
+        if grant is None:
+            text = "Send a token: “Authorization: Bearer …”. This one is missing, wrong, expired or revoked."
             return self._refused(401, Why.NOT_ALLOWED, text, {"WWW-Authenticate": "Bearer"})
         if len(arrived.body) > LONGEST:
             return self._refused(413, Why.MALFORMED, f"A request has {LONGEST} bytes at most.")
@@ -97,11 +96,20 @@ class Api(Generic[T]):
             sent = Sent.model_validate_json(arrived.body)
         except ValidationError:
             return self._refused(400, Why.MALFORMED, _SHAPE)
-        return await self._perform(account, name, sent, arrived.headers.get("idempotency-key") or new_key())
+        return await self._perform(grant, sent, arrived.headers.get("idempotency-key") or new_key())
 
-    async def _perform(self, account: AccountRef, name: str, sent: Sent, once: str) -> HttpResponse:
+    async def _authenticate(self, secret: str) -> TokenGrant | None:
+        """Look up a token and record its use, with at most one write a minute. Raises Unavailable."""
+        store, now = self._engine.store, self._clock.now()
+        grant = await store.read(lambda tx: tx.find_token(secret, now))
+        if grant and (grant.last_used_at is None or now - grant.last_used_at >= timedelta(minutes=1)):
+            await store.write(lambda tx: tx.set_token_used(grant.key, now))
+        return grant
+
+    async def _perform(self, grant: TokenGrant, sent: Sent, once: str) -> HttpResponse:
         """The same request with the same `once` is done once."""
-        digest = sha256(f"{account} {once} {sent.model_dump_json()}".encode()).hexdigest()
+        account, name = grant.account, grant.name
+        digest = sha256(f"{grant.key} {once} {sent.model_dump_json()}".encode()).hexdigest()
         door = Door.LINE if sent.line else Door.PRESS if sent.press else Door.FORM
         path = sent.path.removeprefix("/") or sent.press
         # In a chat only the platform knows who may start a group in a channel.
@@ -109,7 +117,7 @@ class Api(Generic[T]):
         request = Request(
             f"api {digest}", account, ChannelRef.private(account), door, line=sent.line,
             path=self._paths.get(path, path), given=sent.values, draft=sent.draft,
-            known=PlatformFacts(by_token=True, has_forms=False, may_start=may_start),
+            known=PlatformFacts(auth=grant.auth, has_forms=False, may_start=may_start),
         )  # fmt: skip
         answer = await self._engine.handle(request)
         if isinstance(answer, Form):

@@ -17,13 +17,15 @@ from itsdangerous.encoding import base64_decode, base64_encode
 from adapters.web.limits import Together
 from adapters.web.markup import PLATFORM
 from bot.addresses import AccountRef
+from bot.auth import REVERT_PERIOD, AuthLevel
 from bot.frozen import frozen
-from bot.ports import ADDRESSES, Clock, Unavailable, Vault
+from bot.ports import ADDRESSES, ENDING, Clock, Unavailable, Vault
 from bot.system import new_key
 from bot.text import Words
 from bot.webhooks import Networks
 
 _SECRETS: Final = "secrets of commands"
+REVERT_PATH: Final = "/in/revert/"
 
 
 class Use(StrEnum):
@@ -36,6 +38,8 @@ class Use(StrEnum):
     PAGE = "page"
     SAID = "said"
     """Names an answer: `path` is the id of its request."""
+    REVERT = "revert"
+    """Reverses the change of address that `key` names."""
 
 
 LIFE: Final = {
@@ -44,6 +48,7 @@ LIFE: Final = {
     Use.CALENDAR: timedelta(days=5 * 365),
     Use.PAGE: timedelta(days=1),
     Use.SAID: timedelta(days=7),
+    Use.REVERT: REVERT_PERIOD,
 }
 
 
@@ -62,7 +67,7 @@ class Pass:
     name: str = ""
     """What somebody is called whom we do not know yet."""
     by_link: bool = False
-    """For a page: it was opened by a link, and needs no session. For a session: nothing was done in it yet."""
+    """For a page: it was opened by a link, and needs no session."""
     key: str = ""
     """For a page, a session or a link: no other one has it."""
     more: int = 0
@@ -79,6 +84,21 @@ class Pass:
     """For the same: it never opens more."""
     ends: str = ""
     """For a page that a link opened: a day, such as 20270120, after which both have ended."""
+    is_verified: bool = False
+    """For a link: its email had no other purpose than signing in. For a session: such a link or a code began it."""
+    started_at: int = 0
+    """For a session: the Unix time at which it was authenticated. Signing it again does not escape a revocation."""
+    is_unreported: bool = False
+    """For a session: the member has not yet been emailed about a change that was made in it."""
+
+    @property
+    def auth(self) -> AuthLevel:
+        """The level of a session, or of a page that a link opened without one."""
+        if self.ends or self.is_limited:
+            return AuthLevel.LINK
+        if self.is_verified:
+            return AuthLevel.VERIFIED
+        return AuthLevel.SESSION if self.is_unreported else AuthLevel.REPORTED_SESSION
 
     @property
     def account(self) -> AccountRef:
@@ -184,3 +204,20 @@ class Links:
     def keep(self, tx: Any, account: AccountRef, address: str) -> None:
         assert self.vault is not None, "the program runs"
         self.vault.write(tx, ADDRESSES, str(account), address)
+
+    def keep_previous_address(
+        self, tx: Any, account: AccountRef, key: str, address: str, until: datetime
+    ) -> None:
+        assert self.vault is not None, "the program runs"
+        self.vault.write(tx, _make_previous_space(key, until), str(account), address)
+
+    def find_previous_address(self, tx: Any, account: AccountRef, key: str, until: datetime) -> str | None:
+        assert self.vault is not None, "the program runs"
+        return self.vault.read(tx, _make_previous_space(key, until), str(account))
+
+    def make_revert_url(self, account: AccountRef, key: str) -> str:
+        return f"{self.url}{REVERT_PATH}{self.sign(Use.REVERT, Pass(account.user, key=key))}"
+
+
+def _make_previous_space(key: str, until: datetime) -> str:
+    return f"{ENDING}{until:%Y%m%d} previous address {key}"

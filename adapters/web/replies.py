@@ -10,11 +10,9 @@ from hashlib import sha256
 from typing import Generic
 
 from adapters.web.incoming import Incoming, marks
-from adapters.web.links import Links, Use
 from adapters.web.mail_reader import MailReader, Unreadable
 from adapters.web.mailbox import Handling
 from adapters.web.markup import PLATFORM
-from adapters.web.sessions import Sessions
 from bot.addresses import ChannelRef
 from bot.boundary import Door, Nobody, Reply, Request
 from bot.offers import LETTER_ANSWER, LETTER_COMMENT, LETTER_EXPOSED
@@ -26,9 +24,8 @@ log = logging.getLogger(__name__)
 
 
 class Replies(Generic[T]):
-    def __init__(self, services: Services[T], links: Links, reader: MailReader) -> None:
+    def __init__(self, services: Services[T], reader: MailReader) -> None:
         self._engine, self._vault, self._clock = services.engine, services.vault, services.clock
-        self._sessions = Sessions(links, services.vault, services.clock)
         self._reader, self._us = reader, reader.us
 
     async def take(self, raw: bytes, is_whole: bool) -> Handling:
@@ -104,7 +101,6 @@ class Replies(Generic[T]):
     async def _expose(self, letters: Sequence[SentLetter]) -> None:
         """Somebody answered these to a list, or sent them on. Their marks and links lie in its archive now."""
         for letter in letters:
-            await self._sessions.end_all(letter.account.user, Use.LINK)
             await self._perform(LETTER_EXPOSED, letter, "", {})
 
     async def _perform(self, path: str, letter: SentLetter, message: str, given: dict[str, str]) -> None:

@@ -86,7 +86,9 @@ class Screens(Generic[T]):
             )  # fmt: skip
         if not who.user or who.name:
             place = replace(place, me=("/in", Text("Sign in")))
-        return Guest(who.account, mark, above, calendar, place, is_member=call.seat_or_none is not None)
+        return Guest(
+            who.account, mark, above, calendar, place, is_member=call.seat_or_none is not None, auth=who.auth
+        )
 
     async def new(self, who: Pass, request: Request, here: str) -> HttpResponse | None:
         """What they can begin in the group. None: nothing."""

@@ -2,25 +2,25 @@
 
 from __future__ import annotations
 
-import asyncio
 import re
 from binascii import a2b_qp
 from collections.abc import Mapping
 from dataclasses import replace
-from datetime import datetime
+from datetime import UTC, datetime
 from hashlib import sha256
 from hmac import compare_digest
 from typing import Final
 
 from adapters.web.links import LIFE, Damaged, Ended, Links, Pass, Use
 from adapters.web.short_links import lengthen
+from bot.addresses import AccountRef
 from bot.frozen import frozen
 from bot.platforms import HttpRequest
-from bot.ports import Clock, Vault
+from bot.ports import ADDRESSES, Clock, Store, Transaction, Vault
 from bot.system import new_key
 
 _ENDED: Final = "plain.web ended"
-"""Where the vault keeps until when somebody ended their links and sessions: nothing secret."""
+"""Where the vault keeps what was ended by signing out on one device: nothing secret."""
 _SINGLE: Final = "single"
 """There, of each person: the keys of sessions, and the marks of links, that were ended alone."""
 _REMEMBERED: Final = 200
@@ -41,6 +41,8 @@ class Posted:
     page: Pass
     session: Pass | None
     fields: tuple[tuple[str, str], ...]
+    received_at: int = 0
+    """The Unix time before its credentials were checked."""
 
     def one(self, name: str) -> str:
         return next((value.strip() for field, value in self.fields if field == name), "")
@@ -95,8 +97,9 @@ def mark_of(link: str) -> str:
 
 
 class Sessions:
-    def __init__(self, links: Links, vault: Vault, clock: Clock) -> None:
+    def __init__(self, links: Links, store: Store[Transaction], vault: Vault, clock: Clock) -> None:
         self._links = links
+        self._store = store
         self._vault = vault
         self._clock = clock
         self._safe = links.url.startswith("https://")
@@ -109,11 +112,21 @@ class Sessions:
         # A page that a link opened is good as long as the link.
         by_link = use is Use.LINK or (use is Use.PAGE and who.by_link)
         own = {mark_of(written)} if use is Use.LINK else set(who.opened.split()) if by_link else {who.key}
-        ended, single = await asyncio.gather(
-            self._vault.get(_ENDED, f"{Use.LINK if by_link else use} {who.user}"),
-            self._vault.get(_ENDED, f"{_SINGLE} {who.user}"),
-        )
-        if (ended and made <= datetime.fromisoformat(ended)) or own & set((single or "").split()):
+        issued_at = datetime.fromtimestamp(who.started_at, UTC) if use is Use.SESSION else made
+        # A stranger's link signs in to the account that already has its address.
+        known = await self._vault.keys(ADDRESSES, who.mail) if who.name and who.mail else ()
+        accounts = (who.account, *map(AccountRef.parse, known))
+
+        def is_revoked(tx: Transaction) -> bool:
+            if use is Use.PAGE and not by_link:  # It is only as good as the session that sends it.
+                return False
+            singly = (self._vault.read(tx, _ENDED, f"{_SINGLE} {account.user}") or "" for account in accounts)
+            times = (tx.find_revoked_at(account, is_link=by_link) for account in accounts)
+            return bool(own & set(" ".join(singly).split())) or any(
+                issued_at <= time for time in times if time
+            )
+
+        if await self._store.read(is_revoked):
             raise Ended(who)
         return who, made
 
@@ -140,9 +153,12 @@ class Sessions:
 
     def begun(self, who: Pass) -> dict[str, str]:
         """The headers that sign somebody in: until the browser is closed, or for as long as a session can last."""
-        session = replace(who, key=who.key or new_key())
+        session = replace(who, key=who.key or new_key(), started_at=who.started_at or self._get_timestamp())
         age = int(LIFE[Use.SESSION].total_seconds()) if who.kept else None
         return self._cookie(self._links.sign(Use.SESSION, session), age)
+
+    def _get_timestamp(self) -> int:
+        return int(self._clock.now().timestamp())
 
     def left(self) -> dict[str, str]:
         """The headers that sign somebody out, and let the browser forget our pages."""
@@ -153,11 +169,6 @@ class Sessions:
         parts += ["Secure"] if self._safe else []
         parts += [] if age is None else [f"Max-Age={age}"]
         return {"Set-Cookie": "; ".join(parts), "Cache-Control": "no-store"}
-
-    async def end_all(self, user: str, *uses: Use) -> None:
-        """No pass for these uses that was made until now is good any more."""
-        for use in uses:
-            await self._vault.put(_ENDED, f"{use} {user}", self._clock.now().isoformat())
 
     async def end(self, session: Pass) -> None:
         """Ends this session alone, and the links that were opened in it: they stay in the history of the browser, where
@@ -174,9 +185,10 @@ class Sessions:
             once = next((_decoded(value) for name, value in _pairs(arrived) if name == b"once"), "")
         except ValueError as odd:
             raise Damaged from odd
+        received_at = self._get_timestamp()
         page, _ = await self.read(Use.PAGE, once)
         fields = fields_of(arrived)
         session = await self.of(arrived.headers)
         if page.user and not page.by_link and (session is None or session.user != page.user):
             raise Damaged
-        return Posted(page, session, fields)
+        return Posted(page, session, fields, received_at)

@@ -19,7 +19,7 @@ from adapters.web.links import LIFE, Damaged, Ended, Links, Pass, Use
 from adapters.web.mail import Letter, Mail
 from adapters.web.markup import PLATFORM
 from adapters.web.origin import network
-from adapters.web.rendering import NOTHING, Html, hidden
+from adapters.web.rendering import NOTHING, Html, first_line, hidden
 from adapters.web.server import redirect
 from adapters.web.sessions import Posted, Sessions
 from adapters.web.short_links import shorten
@@ -27,12 +27,12 @@ from adapters.web.typed_lines import joins
 from bot.addresses import AccountRef, ChannelRef, mail_address, mailbox_of
 from bot.blocks import Paragraph
 from bot.boundary import Door, PlatformFacts, Reader, Reply, Request
-from bot.daily import MESSAGES
 from bot.frozen import frozen
-from bot.offers import LINK
+from bot.offers import CHANGE_EMAIL, LINK, SIGN_OUT
 from bot.platforms import HttpRequest, HttpResponse, Services
 from bot.ports import ADDRESSES, NewAddresses, T
-from bot.refusals import GatewayError
+from bot.refusals import GatewayError, Refusal
+from bot.rights import check_rights
 from bot.system import new_key
 from bot.text import Text, Words
 from bot.text.catalog import known_language
@@ -107,6 +107,12 @@ JOINING: Final = replace(
     said=Text("With this link you ask to join. It is good for 30 days."),
     label=Text("Join"),
 )
+CHANGING_EMAIL: Final = Errand(
+    Text("Confirm your new email address"),
+    Text("With this link you receive Convenor’s emails at this address. It is good for 30 days."),
+    Text("Use this address"),
+    lambda address: Text("Open the link that we sent to {address} to confirm it.", address=address),
+)
 POSTING: Final = Errand(
     Text("One more press posts what you wrote"),
     Text("With this link you post what you wrote."),
@@ -178,12 +184,14 @@ class SignIn(Generic[T]):
             return write(words, reader, _PLAIN)
 
         label, use = say(Text("Your e-mail address")), say(Text("Use this address"))
-        once = hidden(once=self._links.page(who))
+        once, address = hidden(once=self._links.page(who)), Markup()
+        if self.works and not await self._engine.store.read(lambda tx: tx.is_delegated(who.account)):
+            address = _ADDRESS.format(once=once, label=label, mail=await self.address_of(who), use=use)
         return _BESIDE.format(
             once=once,
-            address=_ADDRESS.format(once=once, label=label, mail=await self.address_of(who), use=use) if self.works else "",
+            address=address,
             keep=say(Text("Keep me signed in on this device")), out=say(Text("Sign out on this device")),
-            end=say(Text("End all my links")),
+            end=say(Text("Sign out everywhere")),
         )  # fmt: skip
 
     def link_was_used(self, arrived: HttpRequest) -> HttpResponse:
@@ -234,7 +242,7 @@ class SignIn(Generic[T]):
             if self._asked.holds(mailbox_of(to)):
                 return await refused(Text("That was very often. Try again in an hour."), 429)
             self._asked.count(mailbox_of(to))
-            if who.user and self._links.everybody_starts and not await self._spends_new_address():
+            if who.user and self._links.everybody_starts and not await self._spends_new_address(who):
                 spent = Text("This server writes to no more new addresses today. Try again tomorrow.")
                 return await refused(spent, 429)
         if self._is_first(form):
@@ -264,12 +272,15 @@ class SignIn(Generic[T]):
         self._done_lately.count(key)
         return True
 
-    async def _spends_new_address(self) -> bool:
+    async def _spends_new_address(self, who: Pass) -> bool:
         """Also for one that we know: nobody may find that out."""
         at = self._clock.now()
-        return bool(
-            await self._engine.store.write(lambda tx: tx.spend_new_addresses(NewAddresses.LINKS, at, 1))
-        )
+
+        def spend(tx: T) -> int:
+            person = tx.context(who.account, ChannelRef.private(who.account), None).person
+            return tx.spend_new_addresses(NewAddresses.LINKS, at, 1, person.id if person else None)
+
+        return bool(await self._engine.store.write(spend))
 
     def _errand(self, who: Pass) -> Errand:
         if who.name:
@@ -286,7 +297,8 @@ class SignIn(Generic[T]):
             if group := call.group_or_none:
                 whose = Text("It is about the group “{group}”.", group=unlinked(group.name))
                 asked = Text("{said} {sentence}", said=whose, sentence=asked)
-        for each in passes:
+        # A link to a new address proves nothing about the member: anyone with their session can ask for it.
+        for each in (replace(claims, is_verified=who.path != CHANGE_EMAIL) for claims in passes):
             link = self._links.link(each)
             if len(link) > _LONGEST:  # It carries what they wrote.
                 until = self._clock.now() + LIFE[Use.LINK]
@@ -312,7 +324,7 @@ class SignIn(Generic[T]):
         if self._is_first(request.id) and (address := await self.address_of(who)):
             call = await self._engine.store.read(lambda tx: self._engine.call(tx, request, request.given))
             group = call.group_or_none if call.seat_or_none else None
-            if_not = Text("If that was not you, open your inbox, change it, and end all your links.")
+            if_not = Text("If that was not you, open your inbox, change it, and sign out everywhere.")
             letter = Letter(
                 to=address, subject=write(done, reader, _PLAIN), said=(Paragraph(done), Paragraph(if_not)),
                 reader=reader, label=Text("Open my inbox"), link=self._links.link(Pass(who.user)),
@@ -338,7 +350,7 @@ class SignIn(Generic[T]):
     async def _by_code(self, code: str, arrived: HttpRequest) -> HttpResponse:
         """The code makes a new account on the web one more of the person who has it. Nobody can guess 60 bits in ten
         minutes, so wrong ones hold up nobody."""
-        who = Pass(self._sessions.key_of(arrived))
+        who = Pass(self._sessions.key_of(arrived), is_verified=True)
         async with self._entering.of(who.user):
             if (await self._do(who, LINK, {"code": code, "confirm": "yes"}, arrived)).accepted:
                 self._done_lately.count(who.user)
@@ -354,19 +366,35 @@ class SignIn(Generic[T]):
         who, wanted = posted.session or Pass(posted.page.user), posted.one("do")
         if wanted == "keep":
             return redirect("/inbox", headers=self._sessions.begun(replace(who, kept=True)))
-        if wanted == "mail":  # What proves the new address is that somebody follows the link there.
-            path, given = MESSAGES
-            return await self.invite(posted.one("mail"), Pass(who.user, path, given), arrived)
+        if wanted == "mail":
+            return await self._request_email_change(who, posted.one("mail"), arrived)
+        text: Words
         if wanted == "end":
-            await self._sessions.end_all(who.user, Use.LINK, Use.SESSION, Use.CALENDAR)
-            text = Text("The links in earlier e-mails have ended. The next e-mail brings a new one.")
+            reply = await self._do(who, SIGN_OUT, {"sure": "yes"}, arrived)
+            if not reply.accepted:
+                return self.page(arrived, first_line(reply.blocks), status=503)
+            text = first_line(reply.blocks[1:])
         else:
             await self._sessions.end(who)
             text = Text("The links that you opened here have ended, too. The next e-mail brings a new one.")
         return self.page(arrived, Text("You are signed out"), text, headers=self._sessions.left())
 
+    async def _request_email_change(self, who: Pass, address: str, arrived: HttpRequest) -> HttpResponse:
+        """Send a confirmation link to a new address, if this session may change it."""
+        request = Request(
+            "", who.account, ChannelRef.private(who.account), Door.FORM, known=PlatformFacts(auth=who.auth)
+        )
+        spec = self._engine.specs[CHANGE_EMAIL]
+        try:
+            await self._engine.store.read(
+                lambda tx: check_rights(self._engine.call(tx, request, {}), spec, {})
+            )
+        except Refusal as refusal:
+            return self.page(arrived, Text("Nothing was changed."), refusal.text, status=403)
+        return await self.invite(address, Pass(who.user, CHANGE_EMAIL), arrived, CHANGING_EMAIL)
+
     async def _do(self, who: Pass, path: str, given: Mapping[str, str], arrived: HttpRequest) -> Reply:
-        known = PlatformFacts(locale=locale_of(arrived.headers))
+        known = PlatformFacts(locale=locale_of(arrived.headers), auth=who.auth)
         where = ChannelRef.private(who.account)
         answer = await self._engine.handle(
             Request(new_key(), who.account, where, Door.FORM, path=path, given=given, known=known)

@@ -45,6 +45,8 @@ class Webhooks:
         request = view.webhook
         if request is None:
             raise GatewayError("the key of this server has changed", permanent=True)
+        if request.is_paused:
+            raise GatewayError("paused", permanent=True)
         try:
             status = await self._send(request, f"msg_{view.nonce}")
         except ClientConnectorError as fault:

@@ -13,10 +13,10 @@ from bot.feature import Call
 from bot.frozen import frozen
 from bot.people import Context
 from commands.record import restoring
-from storage import copies, outbox
+from storage import copies, outbox, recipients, revocations, tokens
 from storage.copies import last_moment
 from storage.database import Database
-from storage.groups import groups, people
+from storage.groups import groups, links, people
 
 if TYPE_CHECKING:
     from bot.app.wiring import App
@@ -34,6 +34,7 @@ class Restored:
 
     since: datetime
     groups: int
+    revoked_tokens: int
 
 
 _HERE = ChannelRef("clock", "", "@clock")
@@ -53,13 +54,23 @@ async def restore(url: str, since: datetime | None, clock: AheadClock | VirtualC
                 "This database is no copy, as far as Convenor can see. If it is one, say from when:"
                 " convenor restore --since 2026-12-01T14:00Z"
             )
+        now = clock.now()  # Before the clock moves: `since` may lie ahead, and new links have to work.
         clock.move_to(max(since, last_moment(app.database) or since))
         copies.begin(app.database, since)
+        revoked_tokens = await app.store.write(lambda tx: _revoke_access(tx, now))
         count = await _go_on(app, since)
     finally:
         await app.close()
     copies.settle(app.database)
-    return Restored(since, count)
+    return Restored(since, count, revoked_tokens)
+
+
+def _revoke_access(tx: Session, now: datetime) -> int:
+    """End everything that may have been revoked after the backup was made, and return the number of tokens."""
+    revocations.revoke_all(tx, now)
+    links.delete_all_codes(tx)
+    recipients.pause_all(tx)
+    return tokens.delete_all(tx)
 
 
 async def _go_on(app: App, since: datetime) -> int:

@@ -36,7 +36,8 @@ def at_its_page(call: Call[Session], name: str) -> Call[Session]:
     """The same, asked on the page that the group will have. Raises Refusal for who may not start one."""
     _may_start(call)
     address = next(each for each in _addresses(name) if groups.at(call.tx, str(_page(each))) is None)
-    if call.web is not None and call.request.known.mail:  # Invitations say who sends them.
+    # Invitations say who sends them.
+    if call.web is not None and call.request.known.mail and not call.web.address_of(call.tx, call.account):
         call.web.keep(call.tx, call.account, call.request.known.mail)
     return replace(call, request=replace(call.request, where=_page(address)))
 

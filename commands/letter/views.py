@@ -179,6 +179,12 @@ def only_in_inbox() -> Reply:
     return Reply((Heading(Text("Please answer on the page")), Paragraph(said), _INBOX))
 
 
+def render_revoked() -> Reply:
+    """Render the response to a reply whose email is older than a sign-out or a restore."""
+    said = lines(Text("You replied to an email whose links have ended."), Text("Nothing is counted."))
+    return Reply((Heading(Text("Please answer on the page")), Paragraph(said), _INBOX))
+
+
 def stopped(said: Sequence[Block]) -> Reply:
     return Reply(
         (Heading(Text("No more e-mails")), *(each for each in said if isinstance(each, Paragraph)), _INBOX)

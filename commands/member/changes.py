@@ -11,13 +11,14 @@ from bot.frozen import frozen
 from bot.people import Arrival, Invitation, Role, Stage
 from bot.record.chain import Canonical
 from commands.member.commands import Gone
-from storage import news, outbox
+from storage import delegations, news, outbox
 from storage.groups import links, places, seats, terms
 from storage.groups.groups import Stakeholder
 from storage.groups.seats import MemberSeat
 from storage.groups.terms import Position
 from storage.person import personal_data
 from storage.person.erasure import erase
+from storage.polls import about_people, secret_ballots
 from storage.record import append
 from storage.session import Session
 
@@ -113,15 +114,29 @@ def _arrival(call: Call[Session], person_id: int) -> Arrival:
 
 def claim_seat(call: Call[Session], seat: MemberSeat, person_id: int, was: int = 0) -> None:
     """Somebody who was expected is here: the seat is theirs. `was`: their number, where they had joined before."""
-    seats.come(call.tx, seat, person_id, call.at)
-    forget_uninvited(call, seat.person_id)
+    reassign(call, seat, person_id)
+    seats.come(call.tx, seat, call.at)
     add_entry(call, "member.came", seat.number, {"was": was} if was else {})
 
 
-def forget_uninvited(call: Call[Session], person_id: int) -> None:
-    """Nothing is kept of somebody who was only invited, once their seat is somebody else's."""
-    if links.accounts(call.tx, person_id) and not personal_data.parts(call.tx, person_id):
-        erase(call.tx, person_id, {}, (), call.at, call.key())
+def reassign(call: Call[Session], seat: MemberSeat, person_id: int) -> None:
+    """Give a membership to another person. This is the only way in which a coordinator changes who holds one.
+
+    The previous person is erased if they were in no other group.
+
+    Raises:
+        Refusal: The seat is a coordinator's, or has a vote in an open poll about people. Otherwise a coordinator could
+            collect the votes of everyone who has not accepted an invitation.
+    """
+    tx = call.tx
+    terms.guard(call, seat)
+    if call.group.stage is not Stage.FORMING:
+        about_people.must_keep_vote(tx, seat)
+    delegations.revoke(tx, seat.person_id, call.at)
+    secret_ballots.set_final(tx, seat.group_id, seat.id)
+    seats.reassign(tx, seat, person_id)
+    if links.accounts(tx, seat.person_id) and not personal_data.parts(tx, seat.person_id):
+        erase(tx, seat.person_id, {}, (), call.at, call.key())
 
 
 def confirm(call: Call[Session], seat: MemberSeat, arrival: Arrival) -> None:

@@ -14,7 +14,7 @@ from bot.people import Invitation
 from bot.refusals import Refusal, malformed
 from bot.rights import can_use
 from bot.text import Text
-from commands.member import changes, invitations
+from commands.member import invitations
 from commands.member.commands import Invite
 from commands.member.lookup import address_of, seat_of
 from commands.member.views import invited as views
@@ -46,11 +46,19 @@ def show_all(call: Call[Session]) -> Reply | None:
 def invite_again(call: Call[Session], command: Invite) -> Reply:
     """One reminder for each address, as the first e-mail promised."""
     seat = seat_of(call, command.who)
-    if not seat.invitation:
-        raise Refusal(Text("{name} was not invited by e-mail, or has come.", name=seat.name))
+    lacks_address = invitations.lacks_address(call.tx, seat)
+    if not seat.invitation and not lacks_address:
+        raise Refusal(
+            Text(
+                "{name} already has an account. Only they can change their email address, from their inbox.",
+                name=seat.name,
+            )
+        )
     invitations.must_reach_people(call)
     if command.address:
         return _change_address(call, seat, command.address)
+    if lacks_address:
+        raise malformed("address", Text("{name} has no e-mail address.", name=seat.name))
     if seat.invitation != Invitation.SENT:
         raise Refusal(
             Text("{name} gets no more e-mails at this address. Do you know another one?", name=seat.name)
@@ -65,14 +73,7 @@ def _change_address(call: Call[Session], seat: MemberSeat, typed: str) -> Reply:
         address = mail_address(typed)
     except ValueError as odd:
         raise malformed("address", Text("{address} is no e-mail address.", address=typed)) from odd
-    person_id = invitations.person_with(call, address)
-    known = None if person_id is None else seats.latest(call.tx, call.group.id, person_id)
-    if known is not None and known.until is None:
-        raise Refusal(Text("This is the address of {name}.", name=known.name))
-    person_id = person_id or invitations.add_person(call, seat.name, address)
-    seats.change(call.tx, seat.id, person_id=person_id, since=call.at, invitation=Invitation.WAITING.value)
-    changes.forget_uninvited(call, seat.person_id)
-    changes.add_entry(call, "member.invited", seat.number)
+    invitations.attach_address(call, seat, address)
     waiting, is_spent = invitations.send_some(call, call.group)
     return sent((seat.name,), (), (), waiting if is_spent else 0, 0, is_spent=is_spent)
 

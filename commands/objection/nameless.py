@@ -5,6 +5,8 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
+from bot.addresses import AccountRef
+from bot.auth import AuthLevel
 from bot.boundary import Suggestion
 from bot.feature import Call
 from bot.refusals import Refusal
@@ -27,6 +29,8 @@ FEW = 5
 def ways(call: Call[Session], poll: Poll) -> tuple[Suggestion, ...]:
     """As whom the caller can be shown. Empty where names belong to the process, or nothing can be kept in secret."""
     if call.web is None or not call.web.keeps_secrets or not _can_be_nameless(poll) or poll.place is None:
+        return ()
+    if call.auth is AuthLevel.DELEGATED:  # The coordinator could open the link and see who objected.
         return ()
     region = _region(call, poll)
     somebody = (Suggestion(Shown.REGION, _from(region)),) if region else ()
@@ -57,15 +61,25 @@ def add(call: Call[Session], poll: Poll, shown: Shown) -> int:
 
 def keep_author(call: Call[Session], key: str, participant: int) -> None:
     assert call.web is not None, "it was offered"
-    call.web.keep_secret(call.tx, key, str(participant))
+    # A coordinator can give an unaccepted invitation to another address. The objection must not go with it.
+    seat = seats.by_number(call.tx, call.group.id, participant)
+    account = call.account if seat and seat.expected else ""
+    call.web.keep_secret(call.tx, key, f"{participant} {account}")
     news.write_though_invited(call.tx, call.person.id or 0)  # They have to hear the answer.
 
 
 def author(call: Call[Session], objection: Objection) -> int:
-    """The number of the person who raised it, under their own name. 0: it cannot be read now."""
+    """The number of the person who raised it, under their own name. 0: it cannot be read now, or their
+    invitation went to someone else."""
     if not objection.nameless:
         return objection.raised_by
-    return int((call.web and call.web.secret(call.tx, objection.key)) or 0)
+    stored = call.web.secret(call.tx, objection.key) if call.web else ""
+    participant, _, account = stored.partition(" ")
+    if account:
+        seat = seats.last_of(call.tx, objection.group_id, int(participant))
+        if seat is None or seat.person_id != people.person_at(call.tx, AccountRef.parse(account)):
+            return 0
+    return int(participant or 0)
 
 
 def own(call: Call[Session], poll: Poll, participant: int) -> Objection | None:

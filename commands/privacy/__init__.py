@@ -5,7 +5,15 @@ from __future__ import annotations
 from bot.feature import Feature, Handler, Lookup, Message, Overview, PollEnded
 from bot.text import Text
 from commands.privacy import commands, forgetting
-from commands.privacy.erasure import ERASED, erase, may_erase, poll_ended
+from commands.privacy.erasure import (
+    ANONYMIZED,
+    ERASED,
+    anonymize,
+    erase,
+    find_offline_member,
+    may_erase,
+    poll_ended,
+)
 from commands.privacy.show import export, privacy
 from storage.person import forgetting as warnings
 from storage.session import Session
@@ -17,12 +25,19 @@ feature = Feature[Session](
         Handler(commands.Privacy, privacy),
         Handler(commands.Export, export),
         Handler(commands.Erase, erase, possible=may_erase),
+        Handler(commands.Anonymize, anonymize),
         Handler(commands.Keep, forgetting.keep),
         Handler(commands.Sweep, forgetting.sweep),
         Handler(commands.Warned, forgetting.warned),
         Handler(commands.Forget, forgetting.forget),
     ),
     records=(
+        Lookup(
+            commands.OFFLINE_MEMBER,
+            find_offline_member,
+            lambda call, typed, suits: (),
+            lambda seat: str(seat.name),
+        ),
         Lookup(commands.SUBJECT, lambda call, typed, is_key: typed, lambda call, typed, suits: (), str),
     ),
     messages=(
@@ -30,6 +45,6 @@ feature = Feature[Session](
         Message(forgetting.UNREACHED, forgetting.unreached),
     ),
     overview=Overview(waits=(forgetting.needs,), sought=(warnings.WARNED,)),
-    entries={ERASED: Text("Data erased")},
+    entries={ERASED: Text("Data erased"), ANONYMIZED: Text("Erasure by a coordinator")},
     on={PollEnded: poll_ended},
 )

@@ -2,8 +2,10 @@
 
 from typing import Annotated
 
+from bot.auth import AuthLevel
 from bot.commands import Command, Menu, Record, Right, Scope, Whole
 from bot.text import Text
+from storage.groups.seats import MemberSeat
 from storage.person import forgetting
 
 
@@ -31,6 +33,7 @@ class Export(Command):
 
 class Erase(Command):
     path = "privacy erase"
+    min_auth = AuthLevel.VERIFIED
     about = Text("Erase your data for good")
     right = Right.ANYONE
     scope = Scope.NONE
@@ -42,6 +45,33 @@ class Erase(Command):
     always_asks = True
     submit = Text("Erase my data")
     example = "/privacy erase"
+
+
+OFFLINE_MEMBER = "member without an account"
+
+
+class Anonymize(Command):
+    path = "privacy anonymise"
+    title, submit = Text("Erase a member"), Text("Erase their data")
+    about = Text("Erase a member who has neither email nor chat")
+    menu = Menu.MANAGE
+    right = Right.COORDINATOR
+    long = True
+    asks = Text(
+        "They leave the group, and a number replaces their name. Their votes stay. This cannot be undone."
+    )
+    always_asks = True
+    example = '/privacy anonymise "Kofi"'
+
+    member: Annotated[
+        MemberSeat,
+        Record(
+            OFFLINE_MEMBER,
+            about=Text("the name of a current or former member"),
+            label=Text("Who?"),
+            bare=True,
+        ),
+    ]
 
 
 class Keep(Command):

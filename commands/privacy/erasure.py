@@ -2,27 +2,30 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Sequence
 from dataclasses import replace
 
 from bot.boundary import Reply
 from bot.feature import Call, MemberLeft, PollEnded
-from bot.people import Stage
+from bot.people import Arrival, Stage
 from bot.place_events import MemberGone
-from bot.refusals import Refusal
+from bot.refusals import Refusal, not_allowed, not_found
 from bot.text import Code, Text, listing
 from bot.text.writer import PlainMarkup, write
 from commands.privacy import views
-from commands.privacy.commands import Erase
+from commands.privacy.commands import Anonymize, Erase
 from commands.privacy.show import was_erased
-from storage import record
-from storage.groups import groups, people, seats
+from storage import delegations, record
+from storage.db.normalize import folded
+from storage.groups import groups, people, seats, terms
 from storage.groups.seats import MemberSeat
 from storage.person import erasure, merge_people, personal_data
 from storage.person.personal_data import Part
+from storage.polls import about_people
 from storage.session import Session
 
-ERASED, LEFT = "member.erased", "member.left"
+ERASED, LEFT, ANONYMIZED = "member.erased", "member.left", "member.anonymized"
 
 
 def erase(call: Call[Session], command: Erase) -> Reply:
@@ -31,6 +34,53 @@ def erase(call: Call[Session], command: Erase) -> Reply:
     merge_people.lock(call.tx, call.person.id)
     may_erase(call)
     return replace(views.done(erase_person(call, call.person.id, is_asked=True)), is_farewell=True)
+
+
+def find_offline_member(call: Call[Session], typed: str, is_key: bool) -> MemberSeat:
+    """Return a current or former member, by name or `#number`, who cannot sign in to erase their own data.
+
+    Raises:
+        Refusal: No member or several match, or the member has an account of their own.
+    """
+    tx, group_id = call.tx, call.group.id
+    if number := re.fullmatch("#([0-9]{1,9})", typed):
+        numbers = {int(number[1])}
+    else:
+        numbers = {seat.number for seat in seats.list_by_name(tx, group_id, folded(typed.removeprefix("@")))}
+    seat = seats.last_of(tx, group_id, numbers.pop()) if len(numbers) == 1 else None
+    if seat is None or seat.arrival == Arrival.GUEST or not people.name_of(tx, seat.person_id):
+        raise not_found(
+            Text(
+                "“{typed}” does not name exactly one member. Write their full name, or a number such as #7.",
+                typed=typed,
+            )
+        )
+    if delegations.list_own_accounts(tx, seat.person_id):
+        raise not_allowed(Text("{name} has an account, so only they can erase their data.", name=seat.name))
+    return seat
+
+
+def anonymize(call: Call[Session], command: Anonymize) -> Reply:
+    """Erase a member at their request. A current member has the same protection as against removal."""
+    tx, seat = call.tx, command.member
+    merge_people.lock(tx, seat.person_id)
+    if any(part.group_id != seat.group_id for part in personal_data.parts(tx, seat.person_id)):
+        raise not_allowed(
+            Text(
+                "{name} is in other groups too. Add their email address, and they can erase their data.",
+                name=seat.name,
+            )
+        )
+    if seat.until is None:
+        terms.guard(call, seat)
+        about_people.must_keep_vote(tx, seat)
+    facts = {"participant": seat.number}
+    record.append(
+        tx, seat.group_id, ANONYMIZED, call.at, by=call.seat.number, subject=f"#{seat.number}", facts=facts
+    )
+    delegations.revoke(tx, seat.person_id, call.at)
+    erase_person(call, seat.person_id, is_asked=False)
+    return Reply.of(Text("The data of participant {number} is erased.", number=seat.number))
 
 
 def erase_person(call: Call[Session], person_id: int, *, is_asked: bool) -> list[str]:

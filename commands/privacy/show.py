@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from bot.auth import AuthLevel
 from bot.boundary import Reply
 from bot.daily import MAILED
 from bot.feature import Call
@@ -41,4 +42,7 @@ def export(call: Call[Session], command: Export) -> Reply:
 
 
 def _stored(call: Call[Session]) -> list[Holding]:
-    return [] if call.person.id is None else list(personal_data.all_of(call.tx, call.person.id))
+    stored = [] if call.person.id is None else list(personal_data.all_of(call.tx, call.person.id))
+    if call.auth < AuthLevel.REPORTED_SESSION:  # An unsent form may hold a secret vote.
+        return [holding for holding in stored if holding.table != "draft"]
+    return stored

@@ -77,15 +77,32 @@ def found(kept: Entry | None, *, whole: bool = True) -> State:
     return State(word, Text("If you copied all of it, something was rewritten.") if whole else NOT_WHOLE)
 
 
-def restored(since: datetime, polls: int) -> tuple[Block, ...]:
+def restored(since: datetime, polls: int, *, has_paused: bool) -> tuple[Block, ...]:
     """`polls`: how many ask everybody to vote again."""
     broke = Text("The server broke.")
+    revoked = [
+        Paragraph(
+            Text(
+                "All API tokens, sign-in links and calendar subscriptions were revoked."
+                " Create new ones if you need them."
+            )
+        )
+    ]
+    if has_paused:
+        revoked.append(
+            Paragraph(
+                Text(
+                    "Webhooks, mailing lists and report receivers are paused until a coordinator resumes them."
+                )
+            )
+        )
     if not polls:
-        return (State(Text("What was done since {since} is lost.", since=At(since)), broke),)
+        return (State(Text("What was done since {since} is lost.", since=At(since)), broke), *revoked)
     again = Plural("Please vote again on {n} poll.", "Please vote again on {n} polls.", n=polls)
     return (
         State(Text("Votes since {since} are lost.", since=At(since)), broke),
         Paragraph(again),
+        *revoked,
         Buttons((Button(Text("Vote now"), "me"),)),
     )
 

@@ -2,11 +2,13 @@
 
 from typing import Annotated, Final
 
-from bot.commands import Command, Line, Menu, Record, Right, Scope
+from bot.auth import AuthLevel
+from bot.commands import Choice, Command, Line, Menu, Record, Right, Scope, Whole
 from bot.text import Text
-from storage.tokens import Token
+from storage.tokens import Token, TokenScope
 
 KIND: Final = "token"
+SCOPE_LABELS: Final = {TokenScope.READ: Text("Read only"), TokenScope.WRITE: Text("Read and write")}
 
 
 class List(Command):
@@ -25,9 +27,10 @@ class Add(Command):
     path = "token add"
     title, submit = Text("New token"), Text("Make token")
     about = Text("Let another tool act for you")
-    in_person = True
+    min_auth = AuthLevel.SESSION
     right = Right.ANYONE
     scope = Scope.NONE
+    form = ("scope", "days")
     example = Text('/token add "Web site"')
 
     name: Annotated[
@@ -35,10 +38,29 @@ class Add(Command):
         Line(
             about=Text("which tool it is for"),
             label=Text("Which tool is it for?"),
-            hint=Text("It can do all that you can, in all your groups."),
             most=40,
         ),
     ]
+    scope_: Annotated[
+        TokenScope,
+        Choice(
+            about=Text("read, or write"),
+            label=Text("What can it do?"),
+            hint=Text("It works in all your groups. It never acts as a coordinator."),
+            of=TokenScope,
+            labels=tuple(SCOPE_LABELS.items()),
+        ),
+    ] = TokenScope.READ
+    days: Annotated[
+        int,
+        Whole(
+            about=Text("days until it expires"),
+            label=Text("Days until it expires"),
+            hint=Text("Leave it empty for 90 days."),
+            least=1,
+            most=365,
+        ),
+    ] = 90
 
 
 class Revoke(Command):

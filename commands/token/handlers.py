@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from datetime import datetime, timedelta
 from typing import Final
 
 from bot.blocks import Block, Button, Buttons, Facts, Heading, Option, Paragraph, Quote, Select
@@ -10,12 +11,12 @@ from bot.boundary import Reply, Suggestion
 from bot.endings import ended
 from bot.feature import Call, Suits
 from bot.refusals import Refusal, malformed, not_found
-from bot.text import Code, Day, Text, verbatim
-from commands.token.commands import Add, List, Revoke
+from bot.text import Code, Date, Text, When, verbatim
+from commands.token.commands import SCOPE_LABELS, Add, List, Revoke
 from storage import tokens
 from storage.db.normalize import folded, matching
 from storage.session import Session
-from storage.tokens import Token
+from storage.tokens import Token, TokenScope
 
 MOST: Final = 10
 """Of one person."""
@@ -28,6 +29,8 @@ def _own(call: Call[Session]) -> list[Token]:
 
 
 def add(call: Call[Session], command: Add) -> Reply:
+    for expired in (token for token in _own(call) if token.expires_at <= call.at):
+        tokens.remove(call.tx, expired.key)
     own = _own(call)
     if call.person.id is None:
         raise Refusal(Text("Join a group first."))
@@ -36,11 +39,19 @@ def add(call: Call[Session], command: Add) -> Reply:
     if any(folded(each.name) == folded(command.name) for each in own):
         raise malformed("name", Text("You already have a token with this name. Choose another name."))
     secret = PREFIX + call.key()
-    tokens.add(call.tx, call.key(), call.account, command.name, secret, call.at)
+    expires_at = call.at + timedelta(days=command.days)
+    tokens.add(call.tx, call.key(), call.account, command.name, secret, command.scope_, call.at, expires_at)
+    if command.scope_ is TokenScope.WRITE:
+        power = Text("Anyone who has it can vote and write in your name until {day}.", day=Date(expires_at))
+    else:
+        power = Text(
+            "Anyone who has it can read your groups until {day}. It cannot make changes.",
+            day=Date(expires_at),
+        )
     blocks: list[Block] = [
         Heading(Text("Token for {name}", name=command.name)),
         Quote(Text("{line}", line=Code(secret)), copied=True),
-        Paragraph(Text("Copy it now: I show it only once. Who has it can do all that you can, also vote.")),
+        Paragraph(Text("Copy it now: it is shown only once. {power}", power=power)),
     ]
     if call.web is not None:
         address = Code(f"{call.web.url}/api/commands")
@@ -56,9 +67,22 @@ def list_tokens(call: Call[Session], command: List) -> Reply:
         return Reply(
             (title, Paragraph(Text("With a token, another tool can act for you. You have none.")), new)
         )
-    made = Facts(tuple((verbatim(each.name), Text("since {day}", day=Day(each.at))) for each in own))
+    made = Facts(tuple((verbatim(each.name), _describe(each, call.at)) for each in own))
     options = tuple(Option(verbatim(each.name), each.key) for each in own)
     return Reply((title, made, new, Select(Text("Revoke token"), Revoke.path, (), "token", options)))
+
+
+def _describe(token: Token, now: datetime) -> Text:
+    day = Date(token.expires_at)
+    expiry = Text("Expires {day}.", day=day) if now < token.expires_at else Text("Expired {day}.", day=day)
+    use = (
+        Text("Last used {when}.", when=When(token.last_used_at))
+        if token.last_used_at
+        else Text("Never used.")
+    )
+    return Text(
+        "{scope}. {expiry} {use}", scope=SCOPE_LABELS[TokenScope(token.scope)], expiry=expiry, use=use
+    )
 
 
 def revoke(call: Call[Session], command: Revoke) -> Reply:

@@ -23,7 +23,7 @@ from bot.text.phrases import labelled, of_group
 from bot.webhooks import SECRET_PREFIX, Networks, may_reach
 from commands.webhook import events
 from commands.webhook.commands import Add, List, Remove, Resend, Test
-from storage import outbox, record, vault, webhooks
+from storage import outbox, recipients, record, vault, webhooks
 from storage.db import numbers
 from storage.groups import groups, people
 from storage.session import Session
@@ -34,6 +34,7 @@ ADDED: Final = "webhook added"
 MOST: Final = 5
 """Receivers of one group."""
 TRIED, TRIES_A_DAY = "webhook.tried", 30
+_PAUSED: Final = Text("This webhook is paused until a coordinator resumes it.")
 
 
 def add(call: Call[Session], command: Add) -> Reply:
@@ -48,7 +49,14 @@ def add(call: Call[Session], command: Add) -> Reply:
     if any(web.secret(tx, each.key).partition(" ")[0] == command.url for each in others):
         raise Refusal(Text("Decisions are already sent to this address."))
     number = numbers.next_number(tx, group.id, "webhook")
-    webhook = Webhook(key=call.key(), group_id=group.id, number=number, host=host, since=call.at)
+    webhook = Webhook(
+        key=call.key(),
+        group_id=group.id,
+        number=number,
+        host=host,
+        since=call.at,
+        owner_number=call.seat.number,
+    )
     secret = SECRET_PREFIX + b64encode(sha256((call.key() + call.key()).encode()).digest()).decode()
     webhooks.add(tx, webhook)
     web.keep_secret(tx, webhook.key, f"{command.url} {secret}")
@@ -127,6 +135,8 @@ def resend(call: Call[Session], command: Resend) -> Reply:
 def _note_try(call: Call[Session], webhook: Webhook) -> None:
     """Raises Refusal after many in a day, also for coordinators: nobody floods a stranger's server by way of us."""
     tx, seat = call.tx, call.seat
+    if recipients.is_paused(tx, call.group, webhook.key, call.at):
+        raise Refusal(_PAUSED, buttons=(_make_details_button(webhook),))
     if tx.done(call.group.id, seat, (TRIED,), today(call), call.at)[0] >= TRIES_A_DAY:
         raise Refusal(Text("You have tried {n} times today. Go on tomorrow.", n=TRIES_A_DAY))
     record.append(tx, call.group.id, TRIED, call.at, by=seat.number, facts={"host": webhook.host})
@@ -145,14 +155,22 @@ def list_webhooks(call: Call[Session], command: List) -> Reply:
     every = webhooks.of_group(call.tx, call.group.id)
     for webhook in every:
         backlog = webhooks.backlog(call.tx, webhook.address)
-        blocks.append(Paragraph(labelled(Text("{label}:", label=_name(webhook)), _state(backlog))))
-        if call.coordinates:
+        is_paused = recipients.is_paused(call.tx, call.group, webhook.key, call.at)
+        state = _PAUSED if is_paused else _state(backlog)
+        blocks.append(Paragraph(labelled(Text("{label}:", label=_name(webhook)), state)))
+        if call.coordinates and is_paused:
+            blocks.append(Buttons((_make_details_button(webhook), *_buttons(webhook, Remove))))
+        elif call.coordinates:
             blocks.append(Buttons(_buttons(webhook, Resend if backlog.waiting else Test, Remove)))
     if not every:
         blocks.append(Paragraph(Text("No other tool hears of this group's decisions.")))
     if call.coordinates:
         blocks.append(Buttons((button(Text("Add webhook"), Add.path, call.group.id),)))
     return Reply(tuple(blocks))
+
+
+def _make_details_button(webhook: Webhook) -> Button:
+    return button(Text("Details"), "recipient list", webhook.group_id)
 
 
 def _name(webhook: Webhook) -> Words:
@@ -176,7 +194,10 @@ def failing(call: Call[Session]) -> Iterable[Need]:
     """For the inbox of coordinators."""
     for mine in groups.groups_of(call.tx, call.person.id or 0):
         for webhook in webhooks.of_group(call.tx, mine.id) if mine.coordinates else ():
-            if (backlog := webhooks.backlog(call.tx, webhook.address)).is_failing:
+            backlog = webhooks.backlog(call.tx, webhook.address)
+            if backlog.is_failing and not recipients.is_paused(
+                call.tx, people.group_of(call.tx, mine.id), webhook.key, call.at
+            ):
                 problem = Text("The webhook to {host} keeps failing.", host=webhook.host)
                 elsewhere = groups.elsewhere(call.tx, call.group_or_none, mine.id)
                 text = of_group(elsewhere, labelled(problem, _state(backlog)))

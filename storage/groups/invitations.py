@@ -31,9 +31,18 @@ def asked(group_id: int, lately_from: datetime) -> Statement:
     return query.where(SEAT.c.group_id == group_id, is_sitting(SEAT), WAS_ASKED)
 
 
-@rows(int)
+class PendingInvitation(NamedTuple):
+    """An invitation that is not sent yet. `inviter_id` is the person who asked for it."""
+
+    seat_id: int
+    inviter_id: int | None
+
+
+@rows(PendingInvitation)
 def waiting(group_id: int) -> Statement:
-    """The seats whose invitation is not sent yet, as they stood in the list."""
-    return (
-        sa.select(SEAT.c.id).where(SEAT.c.group_id == group_id, is_sitting(SEAT), _WAITS).order_by(SEAT.c.id)
-    )
+    """List the invitations that are not sent yet, in the order of the pasted list."""
+    inviter = SEAT.alias("inviter")
+    is_inviter = inviter.c.group_id == group_id, inviter.c.number == SEAT.c.added_by
+    inviter_id = sa.select(inviter.c.person_id).where(*is_inviter).limit(1).scalar_subquery()
+    pending = sa.select(SEAT.c.id, inviter_id).where(SEAT.c.group_id == group_id, is_sitting(SEAT), _WAITS)
+    return pending.order_by(SEAT.c.id)

@@ -123,6 +123,18 @@ def by_code(code_hash: str, at: datetime) -> Statement:
     return sa.select(CODE.c.person_id, CODE.c.account).where(CODE.c.hash == code_hash, CODE.c.until > at)
 
 
+@writes
+def delete_code(person_id: int) -> Statement:
+    """Delete the person's unused code, if there is one."""
+    return sa.delete(CODE).where(CODE.c.person_id == person_id)
+
+
+@writes
+def delete_all_codes() -> Statement:
+    """Delete every unused code on this server."""
+    return sa.delete(CODE)
+
+
 @row(tuple)
 def _tried(account: str) -> Statement:
     return sa.select(TRY.c.n, TRY.c.at).where(TRY.c.account == account)

@@ -19,11 +19,12 @@ from itertools import islice
 import sqlalchemy as sa
 from sqlmodel import Field
 
+from bot.auth import AuthLevel
 from bot.refusals import Refusal, Why
 from bot.text import Text
 from storage.db.base import KeptText, Model, table
 from storage.db.prepared import Prepared, Statement, delete, insert, insert_absent, upsert
-from storage.db.query import rows
+from storage.db.query import one, rows, writes
 from storage.db.transaction import Transaction
 from storage.polls.ballots import TURNOUT, TurnoutRow
 from storage.polls.polls import POLL
@@ -72,7 +73,7 @@ _names = [f"tag{number}" for number in range(CHUNK)]
 _KEEP_SECRET = insert(PollSecretRow, "poll_id", "secret")
 _SECRET_OF = Prepared(sa.select(SECRET.c.secret).where(SECRET.c.poll_id == _poll), str)
 _FILE = upsert(SecretBallotRow, ("poll_id", "tag"), "choice")
-_TURN_OUT = insert_absent(TurnoutRow, "poll_id", "seat_id", on=("poll_id", "seat_id"))
+_TURN_OUT = insert_absent(TurnoutRow, "poll_id", "seat_id", "is_final", on=("poll_id", "seat_id"))
 _TAKE_OUT, _EMPTY_BOX = delete(SECRET_BALLOT, "poll_id", "tag"), delete(SECRET_BALLOT, "poll_id")
 _STAY_AWAY, _EMPTY_TURNOUT = delete(TURNOUT, "poll_id", "seat_id"), delete(TURNOUT, "poll_id")
 _FORGET_SECRET = delete(SECRET, "poll_id")
@@ -129,11 +130,13 @@ def secret_of(tx: Transaction, poll_id: int) -> str | None:
     return tx.row(_SECRET_OF, poll=poll_id)
 
 
-def cast(tx: Transaction, poll_id: int, seat_id: int, choice: str, once: str) -> None:
-    """The seat's ballot is now this. `once` is a new key."""
+def cast(
+    tx: Transaction, poll_id: int, seat_id: int, choice: str, once: str, *, is_final: bool = False
+) -> None:
+    """Store the seat's ballot. `once` is a new key. The caller checks that there is no final ballot yet."""
     secret = _secret(tx, poll_id)
     filed = tag(secret, seat_id)
-    tx.write(_TURN_OUT, poll_id=poll_id, seat_id=seat_id)
+    tx.write(_TURN_OUT, poll_id=poll_id, seat_id=seat_id, is_final=is_final)
     tx.write(_FILE, poll_id=poll_id, tag=filed, choice=Cipher(secret).sealed(choice, filed, once))
 
 
@@ -144,8 +147,47 @@ def remove(tx: Transaction, poll_id: int, seat_id: int) -> None:
     tx.write(_TAKE_OUT, poll_id=poll_id, tag=tag(secret, seat_id))
 
 
-def own_choice(tx: Transaction, poll_id: int, seat_id: int) -> str:
-    """The seat's own choice, for its holder only; empty without a ballot and after the end."""
+def move(tx: Transaction, poll_id: int, old_seat_id: int, new_seat_id: int, once: str) -> None:
+    """Move a ballot to another seat. If that seat has a final ballot, the moved one is discarded."""
+    choice, was_final = _decrypt(tx, poll_id, old_seat_id), is_final(tx, poll_id, old_seat_id)
+    remove(tx, poll_id, old_seat_id)
+    if not is_final(tx, poll_id, new_seat_id):
+        remove(tx, poll_id, new_seat_id)
+        cast(tx, poll_id, new_seat_id, choice, once, is_final=was_final)
+
+
+@writes
+def set_final(group: int, seat: int) -> Statement:
+    """Make the seat's ballots in open polls final, because the seat passes to another person."""
+    is_open = sa.select(POLL.c.id).where(POLL.c.group_id == group, POLL.c.ended_at.is_(None))
+    return (
+        sa.update(TURNOUT)
+        .where(TURNOUT.c.poll_id.in_(is_open), TURNOUT.c.seat_id == seat)
+        .values(is_final=sa.true())
+    )
+
+
+@one(bool)
+def is_final(poll_id: int, seat_id: int) -> Statement:
+    """Return whether the seat has a ballot that nobody can read or change."""
+    return sa.select(
+        sa.exists().where(TURNOUT.c.poll_id == poll_id, TURNOUT.c.seat_id == seat_id, TURNOUT.c.is_final)
+    )
+
+
+def read_own_choice(tx: Transaction, poll_id: int, seat_id: int, auth: AuthLevel) -> str:
+    """Return a voter's own choice. This is the only way to read a single secret ballot.
+
+    It is empty without a ballot, after the close, for a final ballot, and below `AuthLevel.REPORTED_SESSION`.
+    """
+    return (
+        ""
+        if auth < AuthLevel.REPORTED_SESSION or is_final(tx, poll_id, seat_id)
+        else _decrypt(tx, poll_id, seat_id)
+    )
+
+
+def _decrypt(tx: Transaction, poll_id: int, seat_id: int) -> str:
     secret = secret_of(tx, poll_id)
     if secret is None:
         return ""

@@ -22,7 +22,7 @@ from adapters.console.script import read_script
 from bot.addresses import AccountRef
 from bot.daily import MAILED
 from bot.ports import NewAddresses, SentLetter
-from storage import called, letters, outages, webhooks
+from storage import called, delegations, email_changes, letters, outages, revocations, webhooks
 from storage.database import Database
 from storage.groups import mailing_lists
 from storage.migrate import upgrade
@@ -62,7 +62,9 @@ async def _add_the_rest(world: World) -> None:
     await world.app.store.write(lambda tx: called.add(tx, 1, 2))
     await world.app.store.write(lambda tx: outages.begin(tx, "slack:T1/", "no route", world.now, world.now))
     await world.app.store.write(lambda tx: mailing_lists.ask(tx, "tea@example.org", "c0de", 1, 1, world.now))
-    hook = webhooks.Webhook(key="h00k", group_id=1, number=1, host="example.org", since=world.now)
+    hook = webhooks.Webhook(
+        key="h00k", group_id=1, number=1, host="example.org", since=world.now, owner_number=1
+    )
     await world.app.store.write(lambda tx: webhooks.add(tx, hook))
     await world.app.store.write(lambda tx: webhooks.hear(tx, hook.key, "D-1", "d1gest", is_done=False))
     kept = forgetting.Forgetting(person_id=2, is_kept=True, at=world.now, counted_at=world.now)
@@ -72,7 +74,12 @@ async def _add_the_rest(world: World) -> None:
     await world.app.store.write(lambda tx: letters.keep(tx, letter))
     answer = letters.LetterAnswer(key="k3y", account=str(reader), replies_to="", reply="", at=world.now)
     await world.app.store.write(lambda tx: letters.promise_answer(tx, answer))
-    await world.app.store.write(lambda tx: letters.spend_new_addresses(tx, NewAddresses.LINKS, world.now, 1))
+    await world.app.store.write(
+        lambda tx: letters.spend_new_addresses(tx, NewAddresses.LINKS, world.now, 1, 1)
+    )
+    await world.app.store.write(lambda tx: delegations.add(tx, reader, 1))
+    await world.app.store.write(lambda tx: email_changes.add(tx, "ch4nge", reader, world.now))
+    await world.app.store.write(lambda tx: revocations.revoke(tx, reader, world.now))
 
 
 def write(file: Path) -> None:

@@ -67,6 +67,21 @@ async def test_after_the_close_nobody_can_be_linked_to_a_secret_vote(world: Worl
     )
 
 
+async def test_a_backup_has_neither_the_key_nor_the_votes_of_a_secret_poll(tmp_path: Path) -> None:
+    world = World(f"sqlite:///{tmp_path / 'convenor.db'}")
+    await world.stage.open()
+    ana, _ = await seated(world, ana=CIVIL, ben=CIVIL)
+    for line in ('/poll open "Green tea?" secret:yes', "/poll vote P-1 yes"):
+        assert (await ana.says(line)).ok
+    key = await world.reads(lambda tx: secret_ballots.secret_of(tx, 1))
+    assert key is not None
+    copy(Database(world.url), tmp_path / "backup.db", world.now)
+    await world.stage.close()
+    for secret in (key, secret_ballots.tag(key, 1)):
+        assert secret.encode() in contents(world.url)
+        assert secret.encode() not in (tmp_path / "backup.db").read_bytes()
+
+
 def rights(folder: Path, files: str) -> dict[str, str]:
     return {file.name: oct(file.stat().st_mode & 0o777) for file in folder.glob(files)}
 

@@ -47,3 +47,15 @@ async def test_where_they_are_lost_everywhere_people_vote_again(postgres_url: st
     await world.app.jobs.sweep(world.now)
     assert "Votes were lost on Tue 1 Dec. Please vote again." in (await world.passes(minutes=1)).post()
     await world.stage.close()
+
+
+async def test_another_machine_deletes_its_copy_of_the_key_at_its_next_sweep(postgres_url: str) -> None:
+    world = World(postgres_url)
+    await asked(world)
+    file = Database(postgres_url).beside(KEYS)
+    on_other_machine = file.read_text()
+    await world.passes(days=3)
+    file.write_text(on_other_machine)
+    await world.app.jobs.sweep(world.now)
+    assert file.read_text().strip() == "{}"
+    await world.stage.close()

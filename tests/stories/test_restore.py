@@ -17,6 +17,9 @@ from tests.stories.assembly import CIVIL, GOVERNMENT, entries, seated
 from tests.stories.copying import backed_up, restored
 from tests.world import World
 
+REVOKED = (
+    "All API tokens, sign-in links and calendar subscriptions were revoked. Create new ones if you need them."
+)
 pytestmark = pytest.mark.usefixtures("tmp_path")
 """Each story has a file of its own, since it puts another one in its place."""
 
@@ -37,6 +40,7 @@ async def test_a_result_from_after_the_backup_is_voted_on_again(world: World) ->
     assert heard.posts[-1].split("\n") == [
         "Votes since Tue 1 Dec, 09:00 are lost. The server broke.",
         "Please vote again on 1 poll.",
+        REVOKED,
         "[1] Vote now",
     ]
     (card,) = (post for post in heard.posts if "Votes were lost on Fri 4 Dec. Please vote again." in post)
@@ -88,7 +92,10 @@ async def test_what_was_told_is_not_told_again(world: World) -> None:
     copy = backed_up(world)
     assert "Boil water" in " ".join((await world.passes(days=8)).posts)
     heard = await restored(world, copy)
-    assert heard.post() == "What was done since Tue 1 Dec, 09:00 is lost. The server broke."
+    assert heard.post().splitlines() == [
+        "What was done since Tue 1 Dec, 09:00 is lost. The server broke.",
+        REVOKED,
+    ]
     assert "Boil water" not in " ".join(heard.posts)
     assert "Boil water" not in " ".join((await world.passes(days=1)).posts)
 

@@ -86,6 +86,11 @@ def link_for(name: str, link: str, code: str) -> Reply:
             code=Code(code),
             minutes=MINUTES,
         ),
+        Text(
+            "Earlier links for {name} have ended."
+            " A secret vote that is cast through this one cannot be shown or changed.",
+            name=name,
+        ),
     )
     again = Text("You were given the link already. Make a new one if you lost it.")
     return Reply(tuple(map(Paragraph, sentences)), instead=(Paragraph(again),))

@@ -10,6 +10,7 @@ from bot.boundary import Reply
 from bot.frozen import frozen
 from bot.offers import EDIT, NO, VOTE, YES
 from bot.people import Group, Invitation, Role
+from bot.ports import MAX_INVITATIONS_PER_DAY
 from bot.text import Arg, Bold, Day, Plural, Text, Usual, Words, verbatim
 from bot.text.phrases import lines, with_commas
 from bot.text.seat_words import capital, role_words, stakeholder_words, term_day
@@ -163,6 +164,11 @@ def sent(
                 n=waiting,
             )
         paragraphs.append(Paragraph(later))
+        if is_spent:
+            limit = Text(
+                "On this server, each person can invite up to {n} people a day.", n=MAX_INVITATIONS_PER_DAY
+            )
+            paragraphs.append(Paragraph(limit))
     return Reply(tuple(paragraphs))
 
 

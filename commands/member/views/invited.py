@@ -65,10 +65,16 @@ def invited_again(name: str) -> Reply:
 def one_unreached(group_id: int, number: int, name: str, *, is_invited: bool) -> Need:
     """About somebody who has only e-mail."""
     who = f"#{number}"
-    again = button(Text("Make a link"), "member link", group_id, who=who)
     if is_invited:
         again = button(Text("Change address"), "member invite", group_id, who=who, window="yes")
-    text = Text("E-mail to {name} does not arrive. Ask for another address.", name=Bold(name))
+        text = Text("E-mail to {name} does not arrive. Ask for another address.", name=Bold(name))
+    else:
+        again = button(Text("Details"), "member show", group_id, who=who)
+        text = Text(
+            "Email to {name} does not arrive. Only they can change their address."
+            " If they cannot sign in, remove them and invite the new address.",
+            name=Bold(name),
+        )
     return Need(text, (again,), trouble=True, page=offers.members(group_id))
 
 

@@ -56,7 +56,7 @@ def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
     if poll.parts:
         return part_windows.choosing(call, poll, form, known.get("place"))
     by_name = {parameters(field.name)[0]: field for field in form.fields}
-    chosen = own_choice(call.tx, poll)
+    chosen = own_choice(call, poll)
     if "choice" not in by_name:
         return _reason_window(poll, known["choice"], chosen, form)
     typed, why = by_name["choice"].value, ""
@@ -97,12 +97,12 @@ def _with_statements(field: Field, candidates: Sequence[Candidate]) -> Field:
     )
 
 
-def own_choice(tx: Session, poll: Poll) -> str:
-    """What the caller has voted; empty where they have not, or it was on another text."""
+def own_choice(call: Call[Session], poll: Poll) -> str:
+    """What the caller has voted; empty where they have not, it was on another text, or it is withheld."""
     if poll.place is None or poll.unconfirmed:
         return ""
     if poll.place.voted_secretly:
-        return secret_ballots.own_choice(tx, poll.id, poll.place.seat_id)
+        return secret_ballots.read_own_choice(call.tx, poll.id, poll.place.seat_id, call.auth)
     return poll.place.choice or ""
 
 

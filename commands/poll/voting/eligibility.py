@@ -118,9 +118,7 @@ def seat_given(call: Call[Session], event: SeatGiven) -> None:
         if old is None or new is None or place is None:
             continue
         if old.voted_secretly:
-            choice = secret_ballots.own_choice(tx, poll.id, old.seat_id)
-            secret_ballots.remove(tx, poll.id, old.seat_id)
-            secret_ballots.cast(tx, poll.id, new.seat_id, choice, call.key())
+            secret_ballots.move(tx, poll.id, old.seat_id, new.seat_id, call.key())
         elif old.choice is not None:
             ballots.remove(tx, poll.id, new.seat_id)  # Somebody may have entered one for them.
             alternates.move_vote(tx, poll.id, old.seat_id, new.seat_id, 0)

@@ -18,7 +18,7 @@ from commands.poll.views import conflicts
 from commands.poll.views.words import button
 from commands.poll.voting import part_votes
 from commands.poll.voting.eligibility import return_own_place
-from commands.poll.voting.vote import STEPPED_ASIDE, remove_vote, report_objection
+from commands.poll.voting.vote import STEPPED_ASIDE, remove_vote, report_objection, require_can_change_vote
 from storage import news
 from storage.polls import alternates, parts, polls, rolls
 from storage.polls.alternates import OffReason
@@ -33,6 +33,7 @@ def recuse(call: Call[Session], command: Recuse) -> Reply:
         declare = button(poll, Text("Declare interest"), "member declare")
         raise Refusal(Text("Voting opens {opens}.", opens=When(poll.opens_at)), buttons=(declare,))
     must_be_open(poll, call.at)
+    require_can_change_vote(call, poll)
     if poll.place is None and not alternates.has_substitute(tx, poll, call.person.id):
         aside = alternates.non_voter(tx, poll.id, call.person.id) if call.person.id else None
         if aside is not None and aside.off == OffReason.RECUSED:

@@ -56,6 +56,9 @@ async def test_only_the_browser_that_wrote_a_comment_posts_it_without_a_press(si
         return link_in(letter)
 
     late, link = await link_of("late"), await link_of("zoe")
+    assert [cookie["max-age"] for cookie in zoe.http.cookie_jar] == ["3600"], (
+        "the browser is known for an hour"
+    )
     assert "Comment posted" not in (await neighbour.reads(link, "GET", **{"Sec-Fetch-Dest": "document"})).said
     assert "Comment posted" in (await zoe.reads(link)).said
     for days, why in ((20, "Too late"), (20, "This link has ended")):

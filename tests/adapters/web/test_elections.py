@@ -57,10 +57,9 @@ async def test_people_move_in_stand_vote_and_read_the_result(site: Site) -> None
 
 async def test_no_link_is_made_in_the_name_of_a_coordinator_or_a_voter(site: Site) -> None:
     ana = await begun(site)
-    await ana.says(f"/member import Kaja <{KAJA}>, , coordinator | Hla <{HLA}> send:yes")
-    invited, visitor = await letters(site), site.visitor()
-    for address in (KAJA, HLA):
-        await visitor.presses("Yes", await visitor.reads(link_in(invited[address])))
+    assert (await ana.says('/member import "Kaja, , coordinator | Hla" send:yes')).ok
+    for name in ("Kaja", "Hla"):  # Only for members without an address does the coordinator see the link.
+        assert (await ana.says(f"/member link who:{name}")).ok
     await formed(site.world)
     assert "Only the members" in (await ana.says("/member link who:Kaja")).text
     assert (await ana.says("/member link who:Hla")).ok

@@ -1,0 +1,31 @@
+"""How the author of a request was authenticated."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+from enum import IntEnum, auto
+from typing import Final
+
+REVERT_PERIOD: Final = timedelta(days=7)
+"""How long the previous email address of an account can reverse a change."""
+NEW_LINK_DELAY: Final = timedelta(seconds=2)
+"""Links carry their age in whole seconds. A link that is sent this much later is not ended by a revocation."""
+
+
+class AuthLevel(IntEnum):
+    """The strength of the evidence that a request comes from the member. Each level includes those before it."""
+
+    READ_TOKEN = auto()
+    """An API token with the scope `read`."""
+    WRITE_TOKEN = auto()
+    """An API token with the scope `write`."""
+    DELEGATED = auto()
+    """A session from a link or code that was handed to a coordinator."""
+    LINK = auto()
+    """A link or a reply that proves possession of one email, without a session."""
+    SESSION = auto()
+    """A session from a link in the member's own mailbox. That email may have been forwarded."""
+    REPORTED_SESSION = auto()
+    """The same, after the member has been emailed about a change that was made in it."""
+    VERIFIED = auto()
+    """The member's chat account, or a session from an email or code whose only purpose was to sign in."""

@@ -1,0 +1,124 @@
+"""Recipients outside a group: webhooks, mailing lists and the receiver of its reports.
+
+Each one has an owner, the coordinator who added or last resumed it. Being paused is derived from the owner's
+membership, so no way of leaving a group can be overlooked.
+"""
+
+from datetime import datetime
+from enum import StrEnum
+from typing import Any, Final, NamedTuple
+
+import sqlalchemy as sa
+
+from bot.daily import MAILED
+from bot.people import Group
+from storage.db.prepared import Prepared, Statement
+from storage.db.query import rows
+from storage.db.transaction import Transaction
+from storage.digests import DIGEST
+from storage.groups import groups
+from storage.groups.tables import COORDINATES, HOME, PRESENT, SEAT, in_own_groups
+from storage.webhooks import WEBHOOK
+
+NO_OWNER: Final = 0
+"""The owner after a restore. The backup cannot tell whether a recipient was removed later."""
+
+
+class RecipientKind(StrEnum):
+    """What sends the data."""
+
+    WEBHOOK = "webhook"
+    MAILING_LIST = "list"
+    REPORT = "report"
+
+
+class Recipient(NamedTuple):
+    """One recipient. `key` is unique within its kind. `name` is a host, an email address or the key of a group."""
+
+    kind: str
+    key: str
+    name: str
+    owner_number: int
+    is_owner_present: bool
+
+    def is_paused(self, group: Group, now: datetime) -> bool:
+        """Return whether nothing may be sent. The data of a public group needs no owner to vouch for it."""
+        return self.owner_number == NO_OWNER or not (self.is_owner_present or group.was_public(now))
+
+
+class _Source(NamedTuple):
+    table: sa.Table
+    key: sa.Column[Any]
+    name: sa.Column[Any]
+    condition: sa.ColumnElement[bool]
+
+
+_SOURCES: Final = {
+    RecipientKind.WEBHOOK: _Source(WEBHOOK, WEBHOOK.c.key, WEBHOOK.c.host, sa.true()),
+    RecipientKind.MAILING_LIST: _Source(
+        HOME, HOME.c.channel, HOME.c.name, HOME.c.channel.like(sa.literal(f"{MAILED}:/%@%"))
+    ),
+    RecipientKind.REPORT: _Source(DIGEST, DIGEST.c.key, DIGEST.c.sent_to, DIGEST.c.sent_to != sa.literal("")),
+}
+OF_COORDINATORS = tuple(
+    in_own_groups(source.table, COORDINATES, source.condition) for source in _SOURCES.values()
+)
+"""For `Overview.sought`."""
+_SET_OWNER: Final = {
+    kind: Prepared(
+        sa.update(source.table)
+        .where(source.key == sa.bindparam("recipient", type_=sa.String))
+        .values(owner_number=sa.bindparam("owner", type_=sa.Integer))
+    )
+    for kind, source in _SOURCES.items()
+}
+_CLEAR_OWNERS: Final = tuple(
+    Prepared(sa.update(source.table).values(owner_number=sa.literal(NO_OWNER)))
+    for source in _SOURCES.values()
+)
+
+
+@rows(Recipient)
+def list_of_group(group_id: int) -> Statement:
+    """List the recipients of a group, by kind and name."""
+
+    def select(kind: RecipientKind, source: _Source) -> sa.Select[*tuple[Any, ...]]:
+        owner = source.table.c.owner_number
+        is_present = sa.exists().where(SEAT.c.group_id == group_id, SEAT.c.number == owner, PRESENT)
+        columns = (
+            sa.literal(kind.value).label("kind"),
+            source.key,
+            source.name.label("name"),
+            owner,
+            is_present,
+        )
+        return sa.select(*columns).where(source.table.c.group_id == group_id, source.condition)
+
+    return sa.union_all(*(select(*item) for item in _SOURCES.items())).order_by("kind", "name")
+
+
+def list_paused(tx: Transaction, group: Group, now: datetime) -> list[Recipient]:
+    """List the recipients of a group that are paused."""
+    return [recipient for recipient in list_of_group(tx, group.id) if recipient.is_paused(group, now)]
+
+
+def is_paused(tx: Transaction, group: Group, key: str, now: datetime) -> bool:
+    """Return whether the recipient with this key is paused."""
+    return any(recipient.key == key for recipient in list_paused(tx, group, now))
+
+
+def is_list_paused(tx: Transaction, address: str, now: datetime) -> bool:
+    """Return whether the mailing list with this outbox address is paused."""
+    group = groups.at(tx, address)
+    return group is not None and is_paused(tx, group, address, now)
+
+
+def set_owner(tx: Transaction, kind: RecipientKind, key: str, owner_number: int) -> None:
+    """Make a participant answer for a recipient, which resumes it if it was paused."""
+    tx.write(_SET_OWNER[kind], recipient=key, owner=owner_number)
+
+
+def pause_all(tx: Transaction) -> None:
+    """Pause every recipient on this server."""
+    for statement in _CLEAR_OWNERS:
+        tx.write(statement)

@@ -1,0 +1,75 @@
+"""Webhooks, mailing lists and reports stop when the person who set them up leaves a private group."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests.adapters.web.site import Site, text_of
+from tests.adapters.web.test_invitations import letters
+from tests.adapters.web.test_webhooks import Receiver, allowing, decides, receiver
+from tests.stories.assembly import four
+from tests.world import Actor
+
+__all__ = ["allowing", "receiver"]
+
+LIST, BOARD = "list@example.net", "board@example.net"
+
+
+async def add_recipients(site: Site, coordinator: Actor, webhook_url: str) -> None:
+    for line in (
+        f"/webhook add {webhook_url}",
+        f'/report schedule quarter receiver:"{BOARD}"',
+        f"/group home add {LIST}",
+    ):
+        assert (await coordinator.says(line)).ok
+    code = text_of((await letters(site))[LIST]).partition("code=")[2].split()[0]
+    assert (await coordinator.says(f'/group allow "{code}"')).ok
+    await letters(site)
+
+
+@pytest.mark.parametrize("departure", ["leaves", "is removed", "is erased", "leaves the chat"])
+async def test_recipients_are_paused_until_a_coordinator_resumes_them(
+    allowing: Site, receiver: Receiver, departure: str
+) -> None:
+    site = allowing
+    ana, ben, *others = await four(site.world)
+    assert (await ana.says("/member role @ben coordinator")).ok
+    await add_recipients(site, ben, receiver.url)
+    assert (await ana.says("/recipient list")).text.count("active, set up by ben") == 3
+
+    left = await {
+        "leaves": lambda: ben.says("/member leave sure:yes"),
+        "is removed": lambda: ana.says('/member remove @ben "Changed employer."'),
+        "is erased": lambda: ben.says("/privacy erase sure:yes"),
+        "leaves the chat": ben.leaves,
+    }[departure]()
+    told = [*left.told("ana"), *(await site.world.passes(days=1)).told("ana")]
+    assert "has left the group. Should it continue?" in " ".join(told)
+    assert (await ana.says("/inbox")).text.count("Should it continue?") == 3
+
+    await decides([ana, *others], "Green tea?", "P-1")
+    assert "are paused" in (await ana.says('/report write "All is well."')).text
+    assert "is paused" in (await ana.says("/webhook test 1")).text
+    assert not await letters(site, days=1)
+    assert not receiver.take()
+    assert not (await others[0].says(f'/recipient resume "{LIST}"')).ok
+
+    for name in ("127.0.0.1", LIST, BOARD):
+        assert "resumed" in (await ana.says(f'/recipient resume "{name}"')).text
+    assert (await ana.says('/report write "All is well."')).ok
+    assert (await ana.says('/poll "Black tea?"')).ok
+    assert (await letters(site)).keys() == {LIST, BOARD}
+    assert [event["type"] for event in receiver.take()] == ["decision.made"], "the missed event follows"
+    assert "Should it continue?" not in (await ana.says("/inbox")).text
+
+
+async def test_the_recipients_of_a_public_group_go_on(allowing: Site, receiver: Receiver) -> None:
+    ana, ben, *others = await four(allowing.world)
+    for line in ("/member role @ben coordinator", "/group set public:yes"):
+        assert (await ana.says(line)).ok
+    await add_recipients(allowing, ben, receiver.url)
+    await allowing.world.passes(hours=49)
+    assert (await ben.says("/member leave sure:yes")).ok
+    await decides([ana, *others], "Green tea?", "P-1")
+    assert LIST in await letters(allowing)
+    assert len(receiver.take()) == 1

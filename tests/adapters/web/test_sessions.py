@@ -1,0 +1,485 @@
+"""Nobody acts as another member: what each kind of session can do, tried by insiders."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from dataclasses import dataclass
+
+import pytest
+
+from bot.boundary import Form, Reply
+from bot.parse.token import pack, unpack
+from bot.ports import MAX_INVITATIONS_PER_DAY
+from bot.text.plain import plain_reply
+from tests.adapters.web.beginnings import played_once
+from tests.adapters.web.post_office import opened_office
+from tests.adapters.web.site import Page, Site, Visitor, link_in, opened, text_of
+from tests.adapters.web.test_api import Tool
+from tests.adapters.web.test_invitations import HLA, KAJA, begun, invites, letters
+from tests.stories.founding import formed
+from tests.stories.linking import code_of
+from tests.world import Actor
+
+THIEF = "thief@example.net"
+DELEGATED = "A link from a coordinator cannot do this"
+NEEDS_SIGN_IN = "This needs a new sign-in link"
+FINAL = "cannot be shown or changed"
+
+
+@dataclass
+class Group:
+    """Ana coordinates in a chat. Kaja is invited by email. Kofi has neither an address nor a chat. P-1 is secret."""
+
+    ana: Actor
+    invitation: str
+
+
+@played_once
+async def make_group(site: Site) -> Group:
+    ana = await begun(site, question="")
+    assert (await site.world.person("ben").says("/join government")).ok
+    assert (await ana.says('/member import "Kofi, civil society"')).ok
+    assert (await ana.says("/group set public:yes")).ok
+    assert (await ana.says('/poll open "Dismiss the editor?" secret:yes closes:"in 20 days"')).ok
+    _, came = await invites(site, ana, f'"Kaja <{KAJA}>, civil society"')
+    return Group(ana, link_in(came[KAJA]))
+
+
+async def execute(browser: Visitor, path: str, page: Page | None = None, /, **values: str) -> Page:
+    """Submit any command, whether or not a page offers it."""
+    page = page or await browser.reads("/inbox")
+    once = re.search(r'name="once" value="([^"]+)"', page.text)
+    assert once, page.said
+    fields = {f"f-{name}": value for name, value in values.items()}
+    return await browser.sends("/do", {"once": once[1], "path": path, **fields})
+
+
+async def sign_in(site: Site, link: str) -> Visitor:
+    """Start a session without changing anything."""
+    browser = site.visitor()
+    assert (await execute(browser, "me", await browser.reads(link))).status == 200
+    return browser
+
+
+async def request_link(site: Site, address: str) -> str:
+    await letters(site)
+    await site.visitor().presses("Send me my link", await site.visitor().reads("/in"), mail=address)
+    return link_in((await letters(site))[address])
+
+
+async def make_link_for_kofi(ana: Actor) -> tuple[str, str]:
+    """Return the link and the code that the coordinator is given."""
+    made = await ana.says('/member link who:"Kofi"')
+    link, code = re.search(r"http\S+/in/\S+", made.text), re.search(r"phone: ([0-9A-Z-]+)", made.text)
+    assert link, made.text
+    assert code
+    return link[0], code[1]
+
+
+async def read_poll(browser: Visitor) -> str:
+    """Return the poll's page, after checking that its form preselects nothing that the page does not say."""
+    said = (await execute(browser, "poll show", poll="P-1")).said
+    assert ("You voted" in (await browser.reads("/harmattan/P-1")).said) == ("You voted" in said)
+    form = await browser.reads("/ask/poll.vote?poll=P-1")
+    assert "You voted" in said or " checked" not in form.text
+    return said
+
+
+async def change_address(site: Site, browser: Visitor, address: str) -> Mapping[str, str]:
+    """Return the links that are emailed afterwards, by recipient."""
+    await letters(site)
+    await browser.presses("Use this address", await browser.reads("/inbox"), mail=address)
+    (confirmation,) = site.letters.take()
+    changed = await browser.presses("Use this address", await browser.reads(link_in(confirmation)))
+    assert f"Your email address is now {address}." in changed.said
+    return {to: link_in(mail) for to, mail in (await letters(site)).items()}
+
+
+async def revert(site: Site, link: str) -> Page:
+    browser = site.visitor()
+    return await browser.presses("Reverse the change", await browser.reads(link))
+
+
+# Links from a coordinator
+
+
+async def test_a_link_for_a_member_with_an_address_goes_only_to_that_address(site: Site) -> None:
+    group, kaja = await make_group(site), site.visitor()
+    await kaja.presses("No", await kaja.reads(group.invitation))
+    await letters(site)
+    made = await group.ana.says('/member link who:"Kaja"')
+    assert made.text == "A link is on its way to the email address of Kaja. Only they receive it."
+    (sent,) = (await letters(site)).values()
+    assert sent["To"] == KAJA
+    assert "You voted no." in await read_poll(await sign_in(site, link_in(sent)))
+    assert "was sent a link today" in (await group.ana.says('/member link who:"Kaja"')).text
+
+    assert "Only they can change" in (await group.ana.says(f'/member invite "Kaja" address:"{THIEF}"')).text
+    await group.ana.says(f'/member import "Kaja <{THIEF}>, civil society" send:yes')
+    assert "only they can erase" in (await group.ana.says('/privacy anonymise "Kaja" sure:yes')).text
+    assert THIEF not in await letters(site)
+
+
+@pytest.mark.parametrize("by_code", [False, True])
+async def test_a_coordinators_link_neither_reads_nor_changes_a_secret_vote(site: Site, by_code: bool) -> None:
+    ana = (await make_group(site)).ana
+    kofi = await sign_in(site, (await make_link_for_kofi(ana))[0])
+    assert FINAL in (await execute(kofi, "poll vote", poll="P-1", choice="no")).said
+
+    link, code = await make_link_for_kofi(ana)
+    assert (await kofi.reads("/inbox")).status == 403, "a new link ends the earlier ones"
+    spy = site.visitor() if by_code else await sign_in(site, link)
+    if by_code:
+        await spy.presses("Open my inbox", await spy.reads("/in"), code=code)
+    said = await read_poll(spy)
+    assert ("Your secret vote is counted." in said, "You voted" in said) == (True, False)
+    for choice in ("yes", "no", "-"):
+        assert FINAL in (await execute(spy, "poll vote", poll="P-1", choice=choice)).said
+    assert FINAL in (await execute(spy, "poll recuse", poll="P-1", sure="yes")).said
+    for path, values in {
+        "token add": {"name": "Spy"},
+        "privacy erase": {"sure": "yes"},
+        "member link": {},
+        "member leave": {"sure": "yes"},
+        "member alternate": {"who": "ben"},
+        "account email": {},
+    }.items():
+        assert DELEGATED in (await execute(spy, path, **values)).said, path
+    inbox = await spy.reads("/inbox")
+    assert "Use this address" not in inbox.text
+    action, sent = inbox.sends("Sign out everywhere")
+    assert DELEGATED in (await spy.sends(action, {**sent, "do": "mail", "mail": THIEF})).said
+    assert not site.letters.take()
+
+
+async def test_a_coordinators_code_links_no_account(site: Site) -> None:
+    group = await make_group(site)
+    _, code = await make_link_for_kofi(group.ana)
+    refused = await site.world.person("sock").whispers(f'/member link "{code}" confirm:yes')
+    assert "A code from a coordinator cannot link accounts." in refused.text
+
+
+@pytest.mark.parametrize(
+    "line",
+    [f'/member invite "Kofi" address:"{THIEF}"', f'/member import "Kofi <{THIEF}>, civil society" send:yes'],
+)
+async def test_an_attached_address_neither_reads_nor_changes_an_earlier_secret_vote(
+    site: Site, line: str
+) -> None:
+    ana = (await make_group(site)).ana
+    link, _ = await make_link_for_kofi(ana)
+    kofi = await sign_in(site, link)
+    await execute(kofi, "poll vote", poll="P-1", choice="no")
+    assert (await ana.says(line)).ok
+    mailbox = await sign_in(site, link_in((await letters(site))[THIEF]))
+    assert "You voted" not in await read_poll(mailbox)
+    assert FINAL in (await execute(mailbox, "poll vote", poll="P-1", choice="yes")).said
+    assert [(await kofi.reads(path)).status for path in (link, "/inbox")] == [403, 403]
+
+    assert (await ana.says('/poll open "Later?" secret:yes')).ok
+    await execute(mailbox, "poll vote", poll="P-2", choice="yes")
+    assert "You voted yes." in (await execute(mailbox, "poll show", poll="P-2")).said
+    assert "You voted" not in await read_poll(mailbox)
+
+
+async def test_a_coordinator_collects_no_votes_on_her_own_recall(site: Site) -> None:
+    ana = (await make_group(site)).ana
+    as_kofi = await sign_in(site, (await make_link_for_kofi(ana))[0])
+    await execute(as_kofi, "poll vote", poll="P-1", choice="no")
+    await formed(site.world)
+    assert (await site.world.person("ben").says("/member replace @ana")).ok
+    refused = await execute(as_kofi, "poll vote", poll="P-2", choice="no")
+    assert "This poll is about the coordinator who made your link" in refused.said
+    for name in ("Kofi", "Kaja"):
+        assert (
+            "Wait until that is over" in (await ana.says(f'/member invite "{name}" address:"{THIEF}"')).text
+        )
+
+
+async def test_a_delegated_session_never_coordinates(site: Site) -> None:
+    ana = (await make_group(site)).ana
+    kofi = await sign_in(site, (await make_link_for_kofi(ana))[0])
+    assert (await ana.says('/member role "Kofi" coordinator')).ok
+    assert DELEGATED in (await execute(kofi, "member role", who="ben", role="coordinator")).said
+    assert "Only a coordinator" in (await execute(kofi, "member away", who="ben", until="friday")).said
+
+
+@pytest.mark.parametrize("has_left", [False, True])
+async def test_a_coordinator_erases_a_member_who_has_no_account(site: Site, has_left: bool) -> None:
+    ana = (await make_group(site)).ana
+    link, _ = await make_link_for_kofi(ana)
+    if has_left:
+        assert (await ana.says('/member remove "Kofi" reason:"Moved away"')).ok
+    assert not (await site.world.person("ben").says('/privacy anonymise "Kofi" sure:yes')).ok
+    assert "This cannot be undone." in (await ana.says('/privacy anonymise "Kofi"')).text
+    assert "is erased" in (await ana.presses("Erase their data")).text
+    record = (await ana.says("/record show")).text
+    assert ("Erasure by a coordinator" in record, "Kofi" in record) == (True, False)
+    assert (await site.visitor().reads(link)).status == 403
+
+
+# Who sees a secret vote
+
+
+async def test_only_the_members_own_session_sees_a_secret_vote(site: Site) -> None:
+    group, kaja = await make_group(site), site.visitor()
+    await kaja.presses("No", await kaja.reads(group.invitation))
+    assert "You voted no." in await read_poll(kaja)
+    assert "You voted no." in (await kaja.reads(group.invitation)).said
+
+    forwarded = site.visitor()
+    page = await forwarded.reads(group.invitation)
+    assert ("Your secret vote is counted." in page.said, "You voted" in page.said) == (True, False)
+    action, sent = page.sends("Yes")
+    _, values = unpack(sent["press"])
+    for path in ("poll show", "poll vote"):
+        payload = pack(path, (("group", "1"), ("poll", values["poll"])))
+        shown = await forwarded.sends(action, {**sent, "press": payload})
+        assert (shown.status, "You voted" in shown.said, " checked" in shown.text) == (200, False, False)
+
+    created = await execute(kaja, "token add", name="Script", scope="write")
+    tool = Tool(site.visitor(), re.findall(r"convenor_\S+", created.said)[0])
+    assert "Your secret vote is counted." in (await tool.says("/poll show P-1"))["text"]
+    form = await tool.sends({"path": "poll vote", "values": {"poll": "P-1"}})
+    assert not any(form["window"]["send"]["values"].values())
+
+
+async def test_a_forwarded_unused_link_shows_no_secret_vote_before_the_member_is_told(site: Site) -> None:
+    group = await make_group(site)
+    kaja = await sign_in(site, await request_link(site, KAJA))
+    await execute(kaja, "poll vote", poll="P-1", choice="no")
+    await execute(kaja, "reminder add", text="A draft that only she may read")
+    await letters(site)
+    assert "You voted" not in (await site.visitor().reads(group.invitation)).said
+    thief = await sign_in(site, group.invitation)
+    await thief.presses("Use this address", await thief.reads("/inbox"), mail=THIEF)
+    for browser in (thief, await sign_in(site, link_in(site.letters.take()[-1]))):
+        assert "You voted" not in await read_poll(browser)
+        assert "forms that you have not sent" not in (await execute(browser, "privacy export")).said
+    assert "forms that you have not sent" in (await execute(kaja, "privacy export")).said
+    assert not site.letters.take()
+
+    await execute(thief, "settings", messages="weekly")
+    assert [mail["To"] for mail in site.letters.take()] == [KAJA]
+    assert "You voted no." in await read_poll(thief)
+
+
+async def test_no_command_shows_anyone_else_a_secret_vote(site: Site) -> None:
+    """A coordinator runs every command that reads, before and after a member changes a secret vote."""
+    ana, ben = (await make_group(site)).ana, site.world.person("ben")
+    paths = [path for path, spec in site.world.app.engine.specs.items() if spec.command.reads]
+    lines = [
+        *(f"/{path}" for path in paths if path != "privacy export"),
+        "/poll show P-1",
+        "/member show @ben",
+    ]
+    seen = []
+    for choice in ("no", "yes"):
+        assert (await ben.says(f"/vote P-1 {choice}")).ok
+        seen.append(
+            [
+                plain_reply(reply, reply.reader)
+                for line in lines
+                if isinstance(reply := await site.world.sends(ana.request(line)), Reply)
+            ]
+        )
+    assert seen[0] == seen[1]
+
+
+async def test_a_reassigned_invitation_does_not_reveal_an_anonymous_objection(site: Site) -> None:
+    ana = await begun(site, question="")
+    assert (await ana.says('/poll open "Publish?" method:consent closes:"in 7 days"')).ok
+    kaja = await sign_in(site, link_in((await invites(site, ana))[1][KAJA]))
+    posted = await execute(
+        kaja, "objection raise", poll="P-1", text="It leaves out the islands", shown="member"
+    )
+    assert "without your name" in posted.said
+    assert (await ana.says(f'/member invite "Kaja" address:"{THIEF}"')).ok
+    spy = await sign_in(site, link_in((await letters(site))[THIEF]))
+    assert "Only A member" in (await execute(spy, "objection withdraw", objection="O-1", sure="yes")).said
+
+
+async def test_a_delegated_session_cannot_object_anonymously(site: Site) -> None:
+    ana = (await make_group(site)).ana
+    kofi = await sign_in(site, (await make_link_for_kofi(ana))[0])
+    assert (await ana.says('/poll open "Publish?" method:consent')).ok
+    refused = await execute(
+        kofi, "objection raise", poll="P-2", text="It leaves out the islands", shown="member"
+    )
+    assert "Here an objection needs your name." in refused.said
+
+
+# Forwarded links
+
+
+async def test_the_previous_address_takes_the_account_back_whatever_the_thief_does(site: Site) -> None:
+    thief = await sign_in(site, (await make_group(site)).invitation)
+    first = (await change_address(site, thief, THIEF))[KAJA]
+    second = (await change_address(site, thief, "second@example.net"))[THIEF]
+    await execute(thief, "settings", messages="channel")
+    await thief.presses("Sign out everywhere", await thief.reads("/inbox"))
+
+    thief = await sign_in(site, await request_link(site, "second@example.net"))
+    for path, values in (("privacy erase", {"sure": "yes"}), ("member link", {})):
+        assert "can still be reversed" in (await execute(thief, path, **values)).said
+    created = await execute(thief, "token add", name="Spy")
+    tool = Tool(site.visitor(), re.findall(r"convenor_\S+", created.said)[0])
+    await site.world.passes(days=6, hours=23)
+    await site.visitor().reads(first)
+    assert (await thief.reads("/inbox")).status == 200, "opening the link changes nothing"
+    site.letters.take()
+
+    for _double_click in range(2):
+        assert "1 API token was revoked." in (await revert(site, first)).said
+    assert (await thief.reads("/inbox")).status == 403
+    await tool.says("/inbox")
+    assert tool.status == 401
+    assert (await revert(site, second)).status == 403
+    kaja = await sign_in(site, link_in((await letters(site))[KAJA]))
+    assert f'value="{KAJA}"' in (await kaja.reads("/inbox")).text
+    assert "once a day" in (await execute(kaja, "settings")).said
+    assert "Erased." in (await execute(kaja, "privacy erase", sure="yes")).said
+
+
+async def test_a_change_of_address_is_final_after_seven_days(site: Site) -> None:
+    kaja = await sign_in(site, (await make_group(site)).invitation)
+    link = (await change_address(site, kaja, "kaja@example.net"))[KAJA]
+    page = await site.visitor().reads(link)
+    assert (await site.visitor().reads(f"{link}x")).status == 403
+    await site.world.passes(days=7)
+    assert (await site.visitor().presses("Reverse the change", page)).status == 403
+    kaja = await sign_in(site, await request_link(site, "kaja@example.net"))
+    assert "Erased." in (await execute(kaja, "privacy erase", sure="yes")).said
+
+
+async def test_a_previous_address_that_bounces_does_not_stop_emails_to_the_new_one(site: Site) -> None:
+    group, kaja = await make_group(site), site.visitor()
+    await kaja.presses("No", await kaja.reads(group.invitation))
+    site.letters.refused.add(KAJA)
+    await change_address(site, kaja, "kaja@example.net")
+    assert (await group.ana.says('/poll open "Tea?" closes:"in 9 days"')).ok
+    assert "kaja@example.net" in await letters(site, days=2)
+
+
+async def test_a_forwarded_link_neither_erases_nor_links_an_account(site: Site) -> None:
+    thief = await sign_in(site, (await make_group(site)).invitation)
+    code = await code_of(site.world.person("sock"))
+    for path, values in (
+        ("privacy erase", {"sure": "yes"}),
+        ("member link", {}),
+        ("member link", {"code": code, "confirm": "yes"}),
+    ):
+        assert NEEDS_SIGN_IN in (await execute(thief, path, **values)).said
+
+    await thief.presses("Use this address", await thief.reads("/inbox"), mail=THIEF)
+    unconfirmed = await thief.reads(link_in(site.letters.take()[-1]))
+    assert NEEDS_SIGN_IN in (await execute(thief, "privacy erase", unconfirmed, sure="yes")).said
+    used = await request_link(site, KAJA)
+    kaja = await sign_in(site, used)
+    assert NEEDS_SIGN_IN in (await execute(thief, "privacy erase", await thief.reads(used), sure="yes")).said
+    assert "Erased." in (await execute(kaja, "privacy erase", sure="yes")).said
+
+
+async def test_a_first_address_is_reported_to_the_members_chat(site: Site) -> None:
+    ana, browser = (await make_group(site)).ana, site.visitor()
+    await browser.presses("Open my inbox", await browser.reads("/in"), code=await code_of(ana))
+    await browser.presses("Use this address", await browser.reads("/inbox"), mail=THIEF)
+    await browser.presses("Use this address", await browser.reads(link_in(site.letters.take()[-1])))
+    site.world.card(f"{THIEF} can now sign in as you", "dm:ana")
+    assert (await ana.presses("Remove account")).ok
+    assert "Dismiss" not in (await browser.reads("/inbox")).said
+
+
+async def test_signing_out_everywhere_ends_tokens_and_links_for_strangers(site: Site) -> None:
+    """A link that confirms a public comment signs in to the account with that address."""
+    group, stranger = await make_group(site), site.visitor()
+    kaja = await sign_in(site, group.invitation)
+    await letters(site, hours=49)
+    given = {"f-own_name": "Kaja", "f-own_mail": KAJA, "f-stakeholder": "civil society"}
+    await stranger.presses("Join", await stranger.reads("/harmattan/ask/member.join"), **given)
+    link = link_in(site.letters.take()[-1])
+    await execute(kaja, "token add", name="Script")
+    assert (
+        "1 API token was revoked."
+        in (await kaja.presses("Sign out everywhere", await kaja.reads("/inbox"))).said
+    )
+    assert "This link has ended" in (await site.visitor().reads(link)).said
+
+
+async def test_a_reply_leaves_the_link_unused_and_counts_only_until_a_sign_out(story_url: str) -> None:
+    async with opened_office(story_url) as office:
+        site, ana = office.site, await begun(office.site)
+        _, came = await invites(site, ana)
+        await office.replies(came[KAJA], "yes")
+        assert (await office.answer())["Subject"] == "Counted: yes"
+        assert (await (await sign_in(site, link_in(came[KAJA]))).reads("/inbox")).status == 200
+
+        hla = await sign_in(site, link_in(came[HLA]))
+        await hla.presses("Sign out everywhere", await hla.reads("/inbox"))
+        await office.replies(came[HLA], "yes")
+        assert "an email whose links have ended" in text_of(await office.answer())
+        assert "Votes so far: 1 of 3" in (await ana.whispers("/poll P-1")).text
+
+
+async def test_a_used_link_does_nothing_that_needs_a_facilitator(site: Site) -> None:
+    ana = await begun(site)
+    link = link_in((await invites(site, ana))[1][HLA])
+    hla, forwarded = site.visitor(), site.visitor()
+    await hla.presses("Yes", await hla.reads(link))
+    action, sent = (await forwarded.reads(link)).sends("No")
+    payload = pack("poll draw", (("group", "1"), ("poll", unpack(sent["press"])[1]["poll"])))
+    assert "This link was used already" in (await forwarded.sends(action, {**sent, "press": payload})).said
+
+
+# Merging accounts
+
+
+async def test_nobody_merges_with_a_newcomer_who_has_not_named_their_address(site: Site) -> None:
+    """The coordinator has invited her own mailbox under the newcomer's name."""
+    ana, newcomer = await begun(site), site.world.person("Hla")
+    _, came = await invites(site, ana, f'"Hla <{THIEF}>, government | Eve <eve@example.org>, government"')
+    assert "Is that you?" in (await newcomer.says("/join government")).text
+    wrong = await newcomer.says(f'/member same "{HLA}"')
+    assert not await letters(site)
+    spy = await sign_in(site, await request_link(site, THIEF))
+    assert "This link is too old" in (await execute(spy, "member same", was="4")).said
+
+    assert (await newcomer.says(f'/member same "{THIEF}"')).text == wrong.text
+    eve = await sign_in(site, await request_link(site, "eve@example.org"))
+    assert "This link is too old" in (await execute(eve, "member same", was="4")).said
+    forwarded = await sign_in(site, link_in(came[THIEF]))
+    assert NEEDS_SIGN_IN in (await execute(forwarded, "member same", was="4")).said
+    assert "You are one person" in (await execute(spy, "member same", was="4")).said
+
+
+async def test_the_button_after_joining_asks_for_the_invited_address(site: Site) -> None:
+    await invites(site, await begun(site))
+    hla = site.world.person("Hla")
+    await hla.says("/join government")
+    await hla.presses("Yes, link them")
+    assert isinstance(site.world.answer, Form)
+    assert (await hla.fills(site.world.answer, address=HLA)).ok
+    assert [*await letters(site)] == [HLA]
+
+
+# Invitations
+
+
+async def test_one_person_invites_a_limited_number_a_day_in_all_their_groups(story_url: str) -> None:
+    async with opened(story_url, CONVENOR_START="everybody") as site:
+        ana, ben = site.world.people("ana", "ben")
+
+        async def invite(actor: Actor, group: str) -> str:
+            assert (await actor.says(f'/group create "{group}"', f"#{group}")).ok
+            people = " | ".join(f"Guest {group} <{group}{number}@example.org>" for number in range(30))
+            return (await actor.says(f'/member import "{people}" send:yes', f"#{group}")).text
+
+        await invite(ana, "one")
+        assert "each person can invite up to 50 people a day" in await invite(ana, "two")
+        await ana.says(f'/member invite "#2" address:"{THIEF}"', "#one")
+        assert not (await ana.says("/group home add list@example.org", "#one")).ok
+        assert len(await letters(site, hours=12)) == MAX_INVITATIONS_PER_DAY
+        await invite(ben, "three")
+        assert len(await letters(site)) == 30, "others are not held up"
+        assert len(await letters(site, hours=6)) == 11, "the rest leave on the next day"
