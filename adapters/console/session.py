@@ -137,7 +137,7 @@ class Session:
                 sent = self._callers.fills(name, answer, given, request.where)
                 answer = await self._app.engine.handle(sent)
             self._show(name, answer, request.where)
-            await self._app.heartbeat.tick()
+            await self._app.scheduler.run_pending()
         except (KeyboardInterrupt, EOFError):
             self.note(Text("The form was left. Nothing was changed."))
         finally:
@@ -196,7 +196,7 @@ class Session:
         except Unreadable:
             self.note(Text("Say how much time should pass, as in {example}.", example=Code("/time +3d")))
             return
-        await pass_time(self._clock, self._app.heartbeat, by)
+        await pass_time(self._clock, self._app.scheduler, by)
         self.note(
             Text("It is now {now} in this terminal. You cannot go back in time.", now=self._clock.now())
         )

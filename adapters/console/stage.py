@@ -19,7 +19,7 @@ from bot.blocks import Block, Button
 from bot.boundary import Answer, Form, Reader, Reply, Request
 from bot.engine import Engine
 from bot.frozen import frozen
-from bot.jobs.heartbeat import Heartbeat
+from bot.jobs.scheduler import Scheduler
 from bot.ports import Clock, Gateway
 from bot.refusals import Why
 from bot.system import AheadClock, VirtualClock
@@ -36,7 +36,7 @@ class App(Protocol):
     def engine(self) -> Engine[Any]: ...
 
     @property
-    def heartbeat(self) -> Heartbeat[Any]: ...
+    def scheduler(self) -> Scheduler[Any]: ...
 
     async def start(self) -> None:
         """Continues what an earlier run left undone."""
@@ -45,14 +45,14 @@ class App(Protocol):
     async def close(self) -> None: ...
 
 
-async def pass_time(clock: VirtualClock | AheadClock, heartbeat: Heartbeat[Any], by: timedelta) -> None:
+async def pass_time(clock: VirtualClock | AheadClock, scheduler: Scheduler[Any], by: timedelta) -> None:
     """Moves the clock. What is due happens at its time, in order."""
     target = clock.now() + by
-    while (due := await heartbeat.next_due()) is not None and due <= target:
+    while (due := await scheduler.find_next_due()) is not None and due <= target:
         clock.move_to(due)
-        await heartbeat.tick()
+        await scheduler.run_pending()
     clock.move_to(target)
-    await heartbeat.tick()
+    await scheduler.run_pending()
 
 
 Build = Callable[[Mapping[str, Gateway], Clock], App]
@@ -169,7 +169,7 @@ class Stage:
 
     async def passes(self, by: timedelta, line: str = "") -> Step:
         """Lets time pass."""
-        await pass_time(self.clock, self.app.heartbeat, by)
+        await pass_time(self.clock, self.app.scheduler, by)
         return self._step(None, line or f"+{by}", None)
 
     async def moves(self, name: str, line: str, *, here: bool) -> Step:
@@ -177,7 +177,7 @@ class Stage:
         self._spell(name)
         (self.callers.gone.discard if here else self.callers.gone.add)(account(name))
         answer = await self.app.engine.handle(self.callers.tells(name))
-        await self.app.heartbeat.tick()
+        await self.app.scheduler.run_pending()
         failed = isinstance(answer, Reply) and not answer.accepted
         return self._step(None, line, answer if failed else None)
 
@@ -198,7 +198,7 @@ class Stage:
         """The bot ends and starts again on the same database."""
         await self.close()
         await self.open()
-        await self.app.heartbeat.tick()
+        await self.app.scheduler.run_pending()
         return self._step(None, "restart", None)
 
     def shown(self, channel: ChannelRef) -> str:
@@ -222,7 +222,7 @@ class Stage:
         if isinstance(answer, Reply):
             view = _SeenView(self.recorder.next_order(), answer.blocks, answer.reader, request.where)
             self._private_answers.setdefault(account(name).user, []).append(view)
-        await self.app.heartbeat.tick()
+        await self.app.scheduler.run_pending()
         return self._step(name, line, answer)
 
     def _step(self, by: str | None, line: str, answer: Answer | None) -> Step:

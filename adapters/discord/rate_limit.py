@@ -1,7 +1,7 @@
 """Discord's rate limits: if Discord asks to wait, the request raises `discord.RateLimited`.
 
 discord.py counts what is left of each limit, and sleeps when it is used up. That holds up only one channel. But after
-a 429 it would sleep and try five times, and the courier could not tell anybody until when a message waits.
+a 429 it would sleep and try five times, and the dispatcher could not tell anybody until when a message waits.
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ import yarl
 LONGEST_SLEEP: Final = 30.0
 """Seconds. For a longer limit discord.py raises. It takes no smaller number."""
 SHORT: Final = 1.0
-"""We do wait for so many seconds: the courier would not try again sooner."""
+"""We do wait for so many seconds: the dispatcher would not try again sooner."""
 _UNSAID: Final = 5.0
 """Seconds to wait if Discord gives no number, as for edits of old messages (code 30046)."""
 _EVERYTHING: Final = ""

@@ -174,7 +174,7 @@ class Playground:
             self._answer = who, await self._mended(answer, request)
             if request.card or request.line:
                 self._answered = request.card
-            await self._app.heartbeat.tick()
+            await self._app.scheduler.run_pending()
             self._note_messages(who)
             self._tell()
         return _to(who, "#answer")
@@ -250,16 +250,16 @@ class Playground:
 
     async def _pass(self, who: str, by: timedelta) -> None:
         self._moved = self._stage.clock.now()
-        await pass_time(self._stage.clock, self._app.heartbeat, by)
+        await pass_time(self._stage.clock, self._app.scheduler, by)
         self._note_messages(who)
 
     async def _pass_to_next(self, who: str) -> None:
         """To the next moment at which Convenor says something."""
-        clock, heartbeat = self._stage.clock, self._app.heartbeat
+        clock, scheduler = self._stage.clock, self._app.scheduler
         self._moved = clock.now()
         last = self._moved + _LONGEST
-        while (due := await heartbeat.next_due()) is not None and due <= last:
-            await pass_time(clock, heartbeat, due - clock.now())
+        while (due := await scheduler.find_next_due()) is not None and due <= last:
+            await pass_time(clock, scheduler, due - clock.now())
             if self._note_messages(who):
                 return
         self._news = (Text("Nothing will happen in the next month."),)

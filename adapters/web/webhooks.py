@@ -1,4 +1,4 @@
-"""Sends webhooks, signed as Standard Webhooks has it (standardwebhooks.com). To the courier it is a platform."""
+"""Sends webhooks, signed as Standard Webhooks has it (standardwebhooks.com). To the dispatcher it is a platform."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from bot.refusals import Fate, GatewayError
 from bot.webhooks import SECRET_PREFIX, Networks, WebhookRequest, may_reach
 
 PATIENCE: Final = 15.0
-"""Seconds for a receiver to answer. Less than the courier waits, who would take it for an outage."""
+"""Seconds for a receiver to answer. Less than the dispatcher waits, who would take it for an outage."""
 SHORTEST_PAUSE, LONGEST_PAUSE = timedelta(seconds=5), timedelta(hours=12)
 """Between two tries. Each pause is three times the age of the event: twelve tries take more than two days."""
 _GONE: Final = 410

@@ -70,7 +70,9 @@ def _whole() -> ArgumentParser:
         made[name].add_argument("--database", metavar="URL", help="instead of CONVENOR_DATABASE_URL")
     made["console"].add_argument("--as", dest="name", metavar="NAME", help="who you are in the terminal")
     for name in ("run", "console"):
-        made[name].add_argument("--verbose", action="store_true", help="log what happens, not only trouble")
+        made[name].add_argument(
+            "--verbose", action="store_true", help="also log what the platforms and libraries do"
+        )
     made["check"].add_argument("--mail", metavar="ADDRESS", help="send a test e-mail there")
     made["check"].add_argument(
         "--handover", action="store_true", help="print the page for the next operator, as HTML"

@@ -18,6 +18,8 @@ if TYPE_CHECKING:
 GARBAGE = 10_000
 """Python looks for garbage after so many new objects. With the usual 700 it would take much time, and with many more
 everybody would have to wait for it."""
+DELIVERY_LOGGERS = ("bot.jobs", "storage.notifications")
+"""The loggers whose INFO lines record timers, notifications and messages."""
 
 
 class Ended(Exception):
@@ -78,8 +80,14 @@ def state_folder() -> Path | None:
     return None
 
 
-def log(verbose: bool, file: Path | None = None) -> None:
-    """Logs to standard error, or to a `file` if the terminal is in use. What people type is never logged."""
+def log(verbose: bool, file: Path | None = None, *, deliveries: bool = False) -> None:
+    """Configure logging to standard error. What people type is never logged.
+
+    Args:
+        verbose: Log INFO lines of all modules and libraries.
+        file: Log there instead, because the terminal is in use.
+        deliveries: Log an INFO line for each timer, notification and new message.
+    """
     import logging
 
     handler: logging.Handler = logging.StreamHandler()
@@ -92,13 +100,20 @@ def log(verbose: bool, file: Path | None = None) -> None:
     handler.addFilter(seldom())
     handler.setFormatter(logging.Formatter(form, defaults={"action": "-"}))
     logging.basicConfig(level=logging.INFO if verbose else logging.WARNING, handlers=[handler])
+    # APScheduler reports every run, and warns whenever a job outlasts its interval. Both are normal here.
+    logging.getLogger("apscheduler").setLevel(logging.ERROR)
+    if deliveries:
+        for name in DELIVERY_LOGGERS:
+            logging.getLogger(name).setLevel(logging.INFO)
 
 
 def seldom() -> Callable[[logging.LogRecord], bool]:
-    """Lets the same line through five times a minute, so a flood cannot fill the disk."""
+    """Lets the same line through five times a minute, so a flood cannot fill the disk. Delivery lines all pass."""
     seen: dict[object, tuple[float, int]] = {}
 
     def lets_through(record: logging.LogRecord) -> bool:
+        if record.levelname == "INFO" and record.name.startswith(DELIVERY_LOGGERS):
+            return True
         line = (record.name, record.msg)
         since, often = seen.get(line, (record.created, 0))
         if record.created - since >= 60:

@@ -81,7 +81,7 @@ async def _go_on(app: App, since: datetime) -> int:
     for group_id in every:
         await app.store.write(partial(_restore_group, app, group_id, since), long=True)
     # What was due meanwhile is done, and nobody is told: they were, or they read the one message below.
-    await app.heartbeat.tick()
+    await app.scheduler.run_pending()
     await app.store.write(lambda tx: outbox.drop_due(tx, app.clock.now()), long=True)
     for group_id in every:
         await app.store.write(partial(_tell_group, app, group_id), long=True)

@@ -18,8 +18,8 @@ from bot.app.watch import Watch
 from bot.engine import Engine
 from bot.feature import Registry
 from bot.jobs import delivery
-from bot.jobs.courier import CARD_REST, Courier
-from bot.jobs.heartbeat import Heartbeat
+from bot.jobs.outbox_dispatcher import CARD_EDIT_INTERVAL, OutboxDispatcher
+from bot.jobs.scheduler import Scheduler
 from bot.parse.spec import Spec, spec_of
 from bot.platforms import Platform, Services, SettingsError
 from bot.ports import Clock, Gateway, Unavailable, Web
@@ -46,23 +46,23 @@ class App:
     database: Database
     store: Store
     engine: Engine[Session]
-    heartbeat: Heartbeat[Session]
+    scheduler: Scheduler[Session]
     jobs: StoredJobs
     clock: Clock
 
     async def start(self) -> None:
         """Continues what a dead instance left undone."""
-        await self.jobs.recover(self.clock.now())
+        await self.jobs.recover_at_startup(self.clock.now())
         if self.engine.registry.forgets_after is not None:
             await self.store.write(lambda tx: forgetting.plan_sweep(tx, self.clock.now()))
 
     async def serve(self) -> None:
         """Starts, and does by itself what becomes due."""
         await self.start()
-        self.store.on_promise = self.heartbeat.nudge
+        self.store.on_promise = self.scheduler.wake
         self.store.listen()
         self.engine.patience = delivery.PATIENCE
-        await self.heartbeat.start()
+        await self.scheduler.start()
 
     async def ready(self) -> str:
         """What is wrong with the database. Empty: nothing."""
@@ -85,7 +85,7 @@ class App:
 
     async def close(self) -> None:
         """Finishes what was accepted, and closes the database."""
-        await self.heartbeat.stop()
+        await self.scheduler.stop()
         self.store.close()
         self.database.release()
 
@@ -96,7 +96,7 @@ def build(
     *,
     clock: Clock | None = None,
     key: Callable[[], str] = new_key,
-    card_rest: timedelta = CARD_REST,
+    card_rest: timedelta = CARD_EDIT_INTERVAL,
     web: Web | None = None,
     restores: bool = False,
     has_budgets: bool = True,
@@ -121,9 +121,9 @@ def build(
     registry = Registry(features, web, has_budgets=has_budgets, forgets_after=forgets_after)
     engine = Engine(registry, store, clock, key)
     jobs = StoredJobs(store)
-    courier = Courier(registry, store, jobs, gateways, clock, card_rest)
-    heartbeat = Heartbeat(engine, courier, jobs, clock)
-    return App(database, store, engine, heartbeat, jobs, clock)
+    dispatcher = OutboxDispatcher(registry, store, jobs, gateways, clock, card_rest)
+    scheduler = Scheduler(engine, dispatcher, jobs, clock)
+    return App(database, store, engine, scheduler, jobs, clock)
 
 
 # Platforms
@@ -221,7 +221,7 @@ async def run(settings: Settings, url: str, say: Callable[[str], None], greet: C
         if watching is not None:
             watching.cancel()
         # First we finish posts, then requests. Both need the database.
-        await app.heartbeat.stop()
+        await app.scheduler.stop()
         for task in tasks:
             task.cancel()
         await asyncio.gather(*tasks, return_exceptions=True)

@@ -16,7 +16,7 @@ from bot.addresses import AccountRef, ChannelRef
 from bot.blocks import Block, Buttons, Paragraph, State
 from bot.boundary import Reply, View
 from bot.feature import Registry
-from bot.jobs.courier import CARD_REST, content_of
+from bot.jobs.outbox_dispatcher import CARD_EDIT_INTERVAL, render_message
 from bot.parse.spec import UNDO
 from bot.ports import Clock, Outage, OutboxMessage, Post, Store, T, Unavailable, Unposted, platform_name
 from bot.refusals import HELD, Hindrance, split_trouble
@@ -52,7 +52,7 @@ async def with_posts(
             else:
                 may_read = tx.context(who, place, None).seat is not None
             message = OutboxMessage(0, post.kind, post.subject, post.address, False, "", 0, None, None)
-            if may_read and post.at <= at and (view := content_of(tx, registry, message, at)):
+            if may_read and post.at <= at and (view := render_message(tx, registry, message, at)):
                 yield place, view, post.is_edit
 
     try:
@@ -118,7 +118,7 @@ async def with_delivery(
 
 def _rests(edit: Unposted, at: datetime) -> bool:
     """Its card was edited a moment ago, so the channel takes edits. Nobody should wait for the next one."""
-    return edit.may_rest and edit.until is not None and at < edit.until <= at + CARD_REST
+    return edit.may_rest and edit.until is not None and at < edit.until <= at + CARD_EDIT_INTERVAL
 
 
 def _only_saved(words: Words) -> Words:

@@ -88,6 +88,5 @@ class Send(Command):
     about = Text("The week or the digest is due")
     right = Right.CLOCK
     scope = Scope.NONE
-    last = True
 
     digest: Annotated[Digest, Record("digest", about=Text("which"))]

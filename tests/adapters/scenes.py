@@ -76,9 +76,9 @@ class Scene(ABC):
     async def passes(self, **time: float) -> None:
         """Then all that is due is asked."""
         assert isinstance(self.app.clock, VirtualClock | AheadClock)
-        await pass_time(self.app.clock, self.app.heartbeat, timedelta(**time))
+        await pass_time(self.app.clock, self.app.scheduler, timedelta(**time))
         await self.lookout.look()
-        await self.app.heartbeat.tick()
+        await self.app.scheduler.run_pending()
 
     async def starts_again(self) -> None:
         await self.lookout.start()

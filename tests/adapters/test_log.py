@@ -22,3 +22,10 @@ def test_the_same_line_is_written_five_times_a_minute_and_then_counted() -> None
     assert often[5] == "no room for you (55 more like this before)"
     assert len(often) == 10
     assert sum(line.startswith("all is well") for line in written) == 5
+
+
+def test_delivery_lines_are_never_left_out() -> None:
+    through = seldom()
+    for name in ("bot.jobs.timers", "storage.notifications"):
+        records = (logging.LogRecord(name, logging.INFO, "", 0, "it ran", (), None) for _ in range(100))
+        assert all(map(through, records))

@@ -89,7 +89,7 @@ async def prepared(place: Path) -> None:
     for number in range(MEMBERS):
         await _says(app, number, "/member join government")
     await _says(app, 0, "/group set public:yes address:harmattan")
-    await pass_time(clock, app.heartbeat, timedelta(days=3))
+    await pass_time(clock, app.scheduler, timedelta(days=3))
     for number in range(POLLS):
         await _says(app, 0, f'/poll open "Adopt draft {number}?" closes:"in 9 days"')
     for number in range(ACTIONS):

@@ -156,10 +156,10 @@ async def clock(url: str, times: int) -> Tally:
         leap = _between(180, 60 * 86400) * (1 if _between(-1, 1) > 0 else -1)
         for moved in (leap, 0.0, 0.0, -leap, 0.0, 0.0, 0.0, 0.0):
             shown, running = shown + moved + 3600, running + 3600
-            await room.heartbeat.tick()
+            await room.scheduler.run_pending()
             early |= {cup for cup in await _whistled(room) if dues[cup] > running}
     shown, running = shown + 2 * 86400, running + 2 * 86400
-    await room.heartbeat.tick()
+    await room.scheduler.run_pending()
     done = Counter(await _whistled(room))
     await room.close()
     said = Counter(gateway.posted)

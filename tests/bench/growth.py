@@ -38,7 +38,7 @@ async def _slowest_vote() -> Times:
     with folder() as place:
         hall = Hall(place, MEMBERS)
         await hall.fill()
-        await hall.app.heartbeat.tick()
+        await hall.app.scheduler.run_pending()
 
         async def vote() -> None:
             number = 0
@@ -51,9 +51,11 @@ async def _slowest_vote() -> Times:
 
         voting = asyncio.create_task(vote())
         await hall.says(CREATOR, '/poll open "Now all?" closes:"in 2 days"')
-        while (due := await hall.app.heartbeat.next_due()) and due < hall.clock.now() + timedelta(minutes=1):
+        while (due := await hall.app.scheduler.find_next_due()) and due < hall.clock.now() + timedelta(
+            minutes=1
+        ):
             hall.clock.move_to(max(due, hall.clock.now()))
-            await hall.app.heartbeat.tick()
+            await hall.app.scheduler.run_pending()
         opened = True
         await voting
         await hall.app.close()
@@ -75,11 +77,11 @@ async def _daily_message() -> float:
             await hall.says(CREATOR, f'/poll open "And part {number}?" closes:"in 7 days"')
         taken = 0.0
         while len(posted.take()) < READERS:
-            due = await hall.app.heartbeat.next_due()
+            due = await hall.app.scheduler.find_next_due()
             assert due is not None
             hall.clock.move_to(due)
             start = worked()
-            await hall.app.heartbeat.tick()
+            await hall.app.scheduler.run_pending()
             taken = worked() - start
         await hall.app.close()
     return taken / READERS

@@ -31,6 +31,7 @@ SMALL: dict[str, dict[str, object]] = {
         "DUE": 3,
         "LOOKS": 2,
     },  # A large group has other timers than a small one.
+    "tests.bench.outbox": {"FEW": 30, "MANY": 60},
     "tests.bench.starting": {"ROUNDS": 1},
     "tests.bench.slack": {"ROUNDS": 1, "CALLS": 8, "AT_ONCE": 2},
     "tests.bench.discord": {"ROUNDS": 1, "CALLS": 4, "WARM": 2},

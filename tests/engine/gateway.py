@@ -1,4 +1,4 @@
-"""A platform that fails as platforms do: for tests of the courier."""
+"""A platform that fails as platforms do: for tests of the dispatcher."""
 
 from __future__ import annotations
 

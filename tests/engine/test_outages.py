@@ -6,12 +6,12 @@ from datetime import timedelta
 
 import pytest
 
-from bot.jobs.courier import TRIES
+from bot.jobs.outbox_dispatcher import MAX_ATTEMPTS
 from bot.ports import Outage
 from bot.refusals import Fate
 from storage import outages
 from tests.engine.gateway import Arrived, away
-from tests.engine.test_courier import Post, post
+from tests.engine.test_outbox_dispatcher import Post, post
 from tests.world import START
 
 __all__ = ["post"]
@@ -85,7 +85,7 @@ async def test_a_message_that_alone_fails_holds_up_nobody(post: Post) -> None:
     assert await present(post) == []
     await post.after(3600)
     assert await post.parked() == [("odd", "no route")]
-    assert post.gateway.tries.count("main") <= TRIES + 2
+    assert post.gateway.tries.count("main") <= MAX_ATTEMPTS + 2
 
 
 async def test_what_is_new_waits_too(post: Post) -> None:
@@ -95,5 +95,5 @@ async def test_what_is_new_waits_too(post: Post) -> None:
     (outage,) = await present(post)
     await post.says("two")
     await post.after(0)
-    assert await post.room.heartbeat.next_due() == outage.until
+    assert await post.room.scheduler.find_next_due() == outage.until
     assert outage.until - post.clock.now() <= timedelta(minutes=5)

@@ -7,7 +7,7 @@ from datetime import timedelta
 from bot.app.watch import Watch
 from bot.platforms import HttpRequest
 from tests.engine.gateway import away, refused
-from tests.engine.test_courier import Post, post
+from tests.engine.test_outbox_dispatcher import Post, post
 
 __all__ = ["post"]
 

@@ -23,7 +23,7 @@ from pathlib import Path
 
 from bot.addresses import AccountRef, ChannelRef, MessageRef
 from bot.boundary import Door, PlatformFacts, Reply, Request, View
-from bot.jobs import heartbeat
+from bot.jobs import scheduler
 from bot.record import chain
 from bot.system import SystemClock, VirtualClock
 from bot.text.plain import plain, plain_reply
@@ -97,12 +97,12 @@ def take_cup(key: str) -> Request:
 
 async def live(url: str, folder: Path, life: int) -> None:
     """Takes cups for ever, and promises that a kettle will whistle for each third of them."""
-    heartbeat.FIRST_BEAT = 0.0  # Else most lives would be over before their scheduler starts.
+    scheduler.START_DELAY_SECONDS = 0.0  # Else most lives would be over before their scheduler starts.
     clock = SystemClock()
     room = tea.build(url, {"console": Wall(folder / "posted")}, clock)
     await room.start()
-    room.store.on_promise = room.heartbeat.nudge
-    await room.heartbeat.start()
+    room.store.on_promise = room.scheduler.wake
+    await room.scheduler.start()
 
     def boil(tx: Session, cup: str) -> None:
         outbox.add_timer(tx, "tea whistle", cup, clock.now() + timedelta(milliseconds=10))
@@ -170,7 +170,7 @@ async def survived(url: str, folder: Path, pauses: Sequence[float], instances: i
     seats = (request("/tea sit member", f"seat {who}", f"guest{who}") for who in range(AT_ONCE))
     await asyncio.gather(*map(room.engine.handle, seats))
     await room.store.write(lambda tx: outbox.add_timer(tx, "tea whistle", f"cup{GROUP}x1", room.clock.now()))
-    await room.heartbeat.tick()
+    await room.scheduler.run_pending()
     await room.close()
 
     await kill_again_and_again(url, folder, instances, pauses)
@@ -179,9 +179,9 @@ async def survived(url: str, folder: Path, pauses: Sequence[float], instances: i
     room = tea.build(url, {"console": wall}, clock)
     try:
         await room.start()
-        await room.heartbeat.tick()
+        await room.scheduler.run_pending()
         clock.move(timedelta(hours=1))
-        await room.heartbeat.tick()
+        await room.scheduler.run_pending()
         return await _tally(room, folder)
     finally:
         await room.close()

@@ -6,6 +6,7 @@ from pathlib import Path
 
 import pytest
 
+from tests.bench.outbox import count_steps
 from tests.growth import measure, measure_age
 
 MOST = 1.2
@@ -26,3 +27,12 @@ async def test_five_years_cost_an_inbox_a_vote_the_pinned_card_and_pages_nothing
     assert all(ratio <= MOST for ratio in grown.values()), {
         n: (young[n], old[n]) for n in grown if grown[n] > MOST
     }
+
+
+async def test_a_long_outbox_costs_no_more_steps_than_a_short_one(tmp_path: Path) -> None:
+    steps = []
+    for waiting in (100, 3000):
+        (folder := tmp_path / str(waiting)).mkdir()
+        steps.append(await count_steps(folder, waiting))
+    few, many = steps
+    assert all(many[name] <= 1.2 * few[name] for name in few), steps

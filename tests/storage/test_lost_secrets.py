@@ -44,7 +44,7 @@ async def test_where_they_are_lost_everywhere_people_vote_again(postgres_url: st
     await asked(world)
     Database(postgres_url).beside(KEYS).unlink()
     crash(postgres_url)
-    await world.app.jobs.sweep(world.now)
+    await world.app.jobs.recover_leases(world.now)
     assert "Votes were lost on Tue 1 Dec. Please vote again." in (await world.passes(minutes=1)).post()
     await world.stage.close()
 

@@ -37,7 +37,8 @@ async def test_a_result_from_after_the_backup_is_voted_on_again(world: World) ->
 
     heard = await restored(world, copy)
 
-    assert heard.posts[-1].split("\n") == [
+    (notice,) = (post for post in heard.posts if post.startswith("Votes since"))
+    assert notice.split("\n") == [
         "Votes since Tue 1 Dec, 09:00 are lost. The server broke.",
         "Please vote again on 1 poll.",
         REVOKED,

@@ -107,7 +107,7 @@ class Town:
     async def settles(self) -> None:
         """All that was due has been posted or refused, and what came of it is written down."""
         assert self.app is not None
-        await self.app.heartbeat.tick()
+        await self.app.scheduler.run_pending()
 
     def person(self, name: str, *, administrator: bool = False) -> Somebody:
         number = str(700000000000000001 + sum(map(ord, name)))

@@ -103,7 +103,7 @@ async def test_what_a_fault_means(
     slack.faults["chat.postMessage"].append(fault)
     error = await refused(gateway)
     assert (error.fate, error.permanent, error.away) == (fate, permanent, away)
-    # It was tried once: what is in doubt is for the courier to look for.
+    # It was tried once: what is in doubt is for the dispatcher to look for.
     assert len(slack.called("chat.postMessage")) == 1
 
 

@@ -115,7 +115,7 @@ async def test_nobody_is_erased_while_no_e_mail_leaves(host: Site) -> None:
     host.letters.away = True
     for _ in range(70):  # In leaps: each day has hundreds of tries.
         host.world.stage.clock.move(timedelta(days=1))
-        await host.world.app.heartbeat.tick()
+        await host.world.app.scheduler.run_pending()
     assert await is_known(host.world, "Kaja")
 
 
@@ -128,7 +128,7 @@ async def test_a_warning_that_cannot_be_addressed_has_not_arrived(host: Site) ->
             host.platform.gateway.works = host.platform.links.mails = False
             host.letters.away = False
         host.world.stage.clock.move(timedelta(days=1))
-        await host.world.app.heartbeat.tick()
+        await host.world.app.scheduler.run_pending()
     assert await is_known(host.world, "Kaja")
 
 

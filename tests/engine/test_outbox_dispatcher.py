@@ -1,4 +1,4 @@
-"""The courier: what was promised is said, once, in order, however the platform fails."""
+"""The dispatcher: what was promised is said, once, in order, however the platform fails."""
 
 from __future__ import annotations
 
@@ -6,16 +6,15 @@ import asyncio
 import logging
 from collections.abc import AsyncIterator
 from dataclasses import dataclass
-from datetime import datetime, timedelta
+from datetime import timedelta
 
 import pytest
 import sqlalchemy as sa
 
 from bot.addresses import ChannelRef
-from bot.jobs import heartbeat
-from bot.jobs.courier import TRIES, Courier
-from bot.jobs.heartbeat import CLAIM
-from bot.ports import Unavailable
+from bot.jobs import outbox_dispatcher
+from bot.jobs.outbox_dispatcher import BATCH_SIZE, MAX_ATTEMPTS, OutboxDispatcher
+from bot.ports import Priority, Unavailable
 from bot.refusals import Hindrance
 from bot.system import VirtualClock
 from bot.text import Text
@@ -56,6 +55,16 @@ class Post:
         address = str(ChannelRef(platform, "local", channel))
         await self.room.store.write(lambda tx: outbox.post(tx, kind, subject, address, self.clock.now()))
 
+    async def queues(self, count: int, priority: Priority) -> None:
+        """Queue a private message for each of many people."""
+
+        def queue(tx: Session) -> None:
+            for number in range(count):
+                address = str(ChannelRef("console", "local", f"@reader{number}"))
+                outbox.post(tx, "tea call", f"{priority.name} {number}", address, self.clock.now(), priority)
+
+        await self.room.store.write(queue)
+
     async def card(self, group: int = 1) -> None:
         """Something changes that a card shows."""
         address = str(tea.channel())
@@ -70,9 +79,9 @@ class Post:
     async def after(self, seconds: float = 0) -> None:
         """Time passes, with everything at its own moment."""
         end = self.clock.now() + timedelta(seconds=seconds)
-        while (due := await self.room.heartbeat.next_due()) is not None and due <= end:
+        while (due := await self.room.scheduler.find_next_due()) is not None and due <= end:
             self.clock.move_to(due)
-            await asyncio.wait_for(self.room.heartbeat.tick(), PATIENCE)
+            await asyncio.wait_for(self.room.scheduler.run_pending(), PATIENCE)
         self.clock.move_to(end)
 
     async def parked(self) -> list[tuple[str, str]]:
@@ -107,26 +116,26 @@ async def test_it_is_tried_again_with_longer_and_longer_pauses(post: Post) -> No
     pauses = []
     for _ in range(3):
         before = post.clock.now()
-        await post.room.heartbeat.tick()
-        due = await post.room.heartbeat.next_due()
+        await post.room.scheduler.run_pending()
+        due = await post.room.scheduler.find_next_due()
         assert due is not None
         pauses.append((due - before).total_seconds())
         post.clock.move_to(due)
     assert pauses == [2, 4, 8]
     await post.after(0)
     assert post.gateway.posted == ["Tea! ready"]
-    assert await post.room.heartbeat.next_due() is None
+    assert await post.room.scheduler.find_next_due() is None
 
 
 async def test_after_many_tries_it_is_parked_with_the_reason(post: Post) -> None:
     post.gateway.fails(*[refused()] * 50)
     await post.says("ready")
     await post.after(10_000)
-    assert len(post.gateway.tries) == TRIES
+    assert len(post.gateway.tries) == MAX_ATTEMPTS
     assert await post.parked() == [("ready", "no")]
     await post.restarts()
     await post.after(10_000)
-    assert len(post.gateway.tries) == TRIES
+    assert len(post.gateway.tries) == MAX_ATTEMPTS
 
 
 async def test_what_cannot_be_said_any_more_is_parked_at_once(post: Post) -> None:
@@ -159,9 +168,9 @@ async def test_what_a_platform_asks_for_counts_from_when_it_does(post: Post) -> 
     post.gateway.fails(refused(retry_after=5))
     await post.says("ready")
     await post.says("ready too")
-    await post.room.heartbeat.tick()
+    await post.room.scheduler.run_pending()
     assert post.gateway.tries == ["main"]
-    assert await post.room.heartbeat.next_due() == START + timedelta(seconds=15)
+    assert await post.room.scheduler.find_next_due() == START + timedelta(seconds=15)
 
 
 async def test_a_limit_on_one_message_holds_no_other(post: Post) -> None:
@@ -175,9 +184,9 @@ async def test_a_limit_on_one_message_holds_no_other(post: Post) -> None:
 
 
 async def test_patience_with_rate_limits_has_no_end(post: Post) -> None:
-    post.gateway.fails(*[refused(retry_after=5)] * (TRIES * 3))
+    post.gateway.fails(*[refused(retry_after=5)] * (MAX_ATTEMPTS * 3))
     await post.says("ready")
-    await post.after(5 * TRIES * 3)
+    await post.after(5 * MAX_ATTEMPTS * 3)
     assert post.gateway.posted == ["Tea! ready"]
 
 
@@ -185,17 +194,17 @@ async def test_patience_with_rate_limits_has_no_end(post: Post) -> None:
 async def test_a_platform_that_wants_it_at_once_gets_a_breath_all_the_same(post: Post, pause: float) -> None:
     post.gateway.fails(*[refused(retry_after=pause)] * 5)
     await post.says("ready")
-    await asyncio.wait_for(post.room.heartbeat.tick(), PATIENCE)
+    await asyncio.wait_for(post.room.scheduler.run_pending(), PATIENCE)
     assert len(post.gateway.tries) == 1
     await post.after(5)
     assert post.gateway.posted == ["Tea! ready"]
 
 
 async def test_waiting_for_a_rate_limit_is_no_failure(post: Post) -> None:
-    post.gateway.fails(*[refused(retry_after=1)] * (TRIES * 2), refused())
+    post.gateway.fails(*[refused(retry_after=1)] * (MAX_ATTEMPTS * 2), refused())
     await post.says("first")
     await post.says("second")
-    await post.after(TRIES * 2)
+    await post.after(MAX_ATTEMPTS * 2)
     post.gateway.fails(refused())
     await post.after(100)
     assert sorted(post.gateway.posted) == ["Tea! first", "Tea! second"]
@@ -225,7 +234,7 @@ async def test_in_a_channel_the_order_of_the_promises_is_kept(post: Post) -> Non
 async def test_a_slow_channel_holds_up_no_other_and_keeps_its_order(
     post: Post, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(heartbeat, "HANGING", 0.01)
+    monkeypatch.setattr(outbox_dispatcher, "SLOW_BATCH_SECONDS", 0.01)
     hanging, arrived, go = asyncio.Event(), asyncio.Event(), asyncio.Event()
 
     async def meanwhile(channel: ChannelRef) -> None:
@@ -237,7 +246,7 @@ async def test_a_slow_channel_holds_up_no_other_and_keeps_its_order(
 
     post.gateway.meanwhile = meanwhile
     await post.says("first", channel="slow")
-    ticking = asyncio.ensure_future(post.room.heartbeat.tick())
+    ticking = asyncio.ensure_future(post.room.scheduler.run_pending())
     await asyncio.wait_for(hanging.wait(), PATIENCE)
     later = [str(number) for number in range(30)]  # More than are taken at once.
     for subject in later:
@@ -263,53 +272,80 @@ async def test_a_channel_whose_task_fails_leaves_no_other_task_behind(post: Post
         await post.says(channel, channel=channel)
     await post.says("later", channel="slow")
     with pytest.raises(asyncio.CancelledError):
-        await post.room.heartbeat.tick()
+        await post.room.scheduler.run_pending()
     assert post.gateway.posted == ["Tea! slow", "Tea! later"]
 
 
-async def test_a_platform_that_does_not_answer_keeps_nothing_from_being_done(
+# Priorities
+
+
+async def test_urgent_messages_go_before_older_daily_ones(post: Post) -> None:
+    for priority in reversed(Priority):
+        await post.queues(30, priority)
+        post.clock.move(timedelta(seconds=1))
+    await post.after(0)
+    assert [text.split()[1] for text in post.gateway.posted] == ["HIGH"] * 30 + ["NORMAL"] * 30 + ["LOW"] * 30
+
+
+async def test_a_card_does_not_wait_for_daily_messages_in_flight(
     post: Post, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(heartbeat, "HANGING", 0.01)
-    hanging, go = asyncio.Event(), asyncio.Event()
+    monkeypatch.setattr(outbox_dispatcher, "SLOW_BATCH_SECONDS", 0.01)
+    hanging, arrived = asyncio.Event(), asyncio.Event()
 
     async def meanwhile(channel: ChannelRef) -> None:
-        hanging.set()
-        await go.wait()
+        if channel.is_private:
+            hanging.set()
+            await arrived.wait()
+        else:
+            arrived.set()
 
     post.gateway.meanwhile = meanwhile
-    await post.says("ready")
-    ticking = asyncio.ensure_future(post.room.heartbeat.tick())
+    await post.queues(2 * BATCH_SIZE, Priority.LOW)
+    running = asyncio.ensure_future(post.room.scheduler.run_pending())
     await asyncio.wait_for(hanging.wait(), PATIENCE)
-    await post.room.store.write(lambda tx: outbox.add_timer(tx, "tea whistle", "cup1x1", START))
-    async with asyncio.timeout(PATIENCE):
-        while await post.room.store.read(lambda tx: tea.timers_due(tx, "tea whistle", "cup1x1")):
-            pass
-    assert not ticking.done()
-    go.set()
-    await asyncio.wait_for(ticking, PATIENCE)
-    assert post.gateway.posted == ["Tea! ready"]
+    await post.card()
+    await asyncio.wait_for(running, 10)
+    assert post.gateway.posted[0] == "Cups on the shelf: 1"
 
 
-async def test_a_flood_of_things_to_do_does_not_keep_us_silent(post: Post) -> None:
-    left: list[int] = []
-
-    async def meanwhile(channel: ChannelRef) -> None:
-        left.append(len(await post.room.store.read(waiting)))
-
-    def flood(tx: Session) -> None:
-        for number in range(3 * CLAIM):
-            outbox.add_timer(tx, "tea whistle", "cup1x1", START - timedelta(seconds=number))
-
-    def waiting(tx: Session) -> list[datetime]:
-        return tea.timers_due(tx, "tea whistle", "cup1x1")
-
-    post.gateway.meanwhile = meanwhile
-    await post.room.store.write(flood)
-    await post.says("ready")
+async def test_nothing_is_rendered_while_the_whole_platform_is_rate_limited(post: Post) -> None:
+    post.gateway.down = refused(retry_after=5)
+    await post.queues(10 * BATCH_SIZE, Priority.LOW)
+    await post.after(4)
+    assert len(post.gateway.tries) == BATCH_SIZE
+    post.gateway.down = None
+    await post.says("urgent")
     await post.after(0)
-    assert left == [2 * CLAIM]
-    assert await post.room.store.read(waiting) == []
+    assert post.gateway.posted == ["Tea! urgent"], "the pause is only for messages that are no more urgent"
+    await post.after(1)
+    assert len(post.gateway.posted) == 10 * BATCH_SIZE + 1
+
+
+async def test_a_message_is_not_rendered_before_its_conversation_can_be_opened(post: Post) -> None:
+    class SlowToOpen(Faulty):
+        async def open_conversation(self, channel: ChannelRef) -> None:
+            if post.clock.now() < START + timedelta(minutes=1):
+                raise refused(retry_after=20, alone=True)
+
+    post.gateway = SlowToOpen()
+    await post.restarts()
+    await post.says("nothing", channel="@ana")  # It is dropped as soon as it is rendered.
+    await post.after(59)
+    assert await post.room.scheduler.find_next_due() == START + timedelta(minutes=1)
+    await post.after(1)
+    assert await post.room.scheduler.find_next_due() is None
+
+
+async def test_a_slow_channel_keeps_its_order_when_leases_run_out(post: Post) -> None:
+    async def slowly(channel: ChannelRef) -> None:
+        post.clock.move(timedelta(seconds=10))
+
+    post.gateway.meanwhile = slowly
+    for number in range(2 * BATCH_SIZE):
+        await post.says(str(number))
+    await post.after(0)
+    assert post.gateway.posted == [f"Tea! {number}" for number in range(2 * BATCH_SIZE)]
 
 
 # What nobody knows
@@ -348,7 +384,7 @@ async def test_a_doubt_stays_until_it_is_settled(post: Post) -> None:
     post.gateway.fails(Arrived())
     post.gateway.searchable = False
     await post.says("ready", kind="tea rumour")
-    await post.room.heartbeat.tick()
+    await post.room.scheduler.run_pending()
     post.gateway.fails(refused())
     await post.after(2)
     assert len(post.gateway.tries) == 2
@@ -358,7 +394,7 @@ async def test_a_doubt_stays_until_it_is_settled(post: Post) -> None:
 
 
 async def test_a_doubt_outlives_giving_up(post: Post) -> None:
-    post.gateway.fails(Arrived(), *[refused()] * (TRIES - 1))
+    post.gateway.fails(Arrived(), *[refused()] * (MAX_ATTEMPTS - 1))
     post.gateway.searchable = False
     await post.says("ready", kind="tea rumour")
     await post.after(10_000)
@@ -391,9 +427,9 @@ async def test_where_it_cannot_be_looked_for_and_must_not_be_repeated_it_is_park
 
 async def test_a_platform_that_never_answers_is_not_waited_for(post: Post) -> None:
     room = post.room
-    room.heartbeat._courier = Courier(  # with less patience than it has
+    room.scheduler._dispatcher = OutboxDispatcher(  # with less patience than it has
         room.registry, room.store, room.jobs, {"console": post.gateway}, post.clock,
-        patience=timedelta(milliseconds=50),
+        send_timeout=timedelta(milliseconds=50),
     )  # fmt: skip
     post.gateway.fails(SILENT)
     await post.says("ready")
@@ -414,7 +450,7 @@ async def test_what_was_being_sent_at_a_crash_is_doubtful_and_not_repeated(post:
 
     post.gateway.meanwhile = meanwhile
     await post.says("ready")
-    ticking = asyncio.ensure_future(post.room.heartbeat.tick())
+    ticking = asyncio.ensure_future(post.room.scheduler.run_pending())
     await on_its_way.wait()
     ticking.cancel()
     await asyncio.gather(ticking, return_exceptions=True)
@@ -434,7 +470,7 @@ async def test_what_was_posted_but_could_not_be_noted_is_not_repeated(post: Post
     post.gateway.meanwhile = meanwhile
     await post.says("ready")
     with pytest.raises(Unavailable):
-        await post.room.heartbeat.tick()
+        await post.room.scheduler.run_pending()
     post.gateway.meanwhile = None
     await post.restarts()
     await post.after(60)
@@ -445,13 +481,13 @@ async def test_when_only_noting_it_failed_it_is_looked_for(post: Post) -> None:
     def clash(tx: Session) -> None:
         raise LookupError("the note could not be written")
 
-    kept = post.room.jobs.message_sent
+    kept = post.room.jobs.mark_sent
 
     async def noting(*args: object) -> None:
-        post.room.jobs.message_sent = kept  # type: ignore[method-assign]
+        post.room.jobs.mark_sent = kept  # type: ignore[method-assign]
         await post.room.store.write(clash)
 
-    post.room.jobs.message_sent = noting  # type: ignore[method-assign,assignment]
+    post.room.jobs.mark_sent = noting  # type: ignore[method-assign,assignment]
     await post.says("ready")
     await post.after(60)
     assert post.gateway.posted == ["Tea! ready"]
@@ -484,8 +520,8 @@ async def test_words_that_cannot_be_found_do_not_hold_up_others(
 
 async def test_what_is_promised_to_a_platform_that_is_not_connected_waits_in_peace(post: Post) -> None:
     await post.says("ready", platform="telegraph")
-    assert await post.room.heartbeat.next_due() is None
-    await asyncio.wait_for(post.room.heartbeat.tick(), PATIENCE)
+    assert await post.room.scheduler.find_next_due() is None
+    await asyncio.wait_for(post.room.scheduler.run_pending(), PATIENCE)
     await post.says("ready")
     await post.after(60)
     assert post.gateway.posted == ["Tea! ready"]
@@ -547,7 +583,7 @@ async def test_an_edit_that_fails_is_tried_again_with_what_is_true_then(post: Po
     await post.after(0)
     post.gateway.fails(Vanished(), refused())
     await post.card()
-    await post.room.heartbeat.tick()
+    await post.room.scheduler.run_pending()
     await post.card()
     await post.after(60)
     assert post.gateway.edits == ["Cups on the shelf: 3"]
@@ -557,7 +593,7 @@ async def test_an_edit_that_fails_is_tried_again_with_what_is_true_then(post: Po
 async def test_a_card_that_arrived_although_nobody_knew_shows_what_is_true_now(post: Post) -> None:
     post.gateway.fails(Arrived())
     await post.card()
-    await post.room.heartbeat.tick()
+    await post.room.scheduler.run_pending()
     await post.card()
     await post.after(60)
     assert post.gateway.posted == ["Cups on the shelf: 1"]

@@ -1,4 +1,4 @@
-"""The heartbeat: what was promised is done at its own moment, in order, whatever fails or comes late."""
+"""The scheduler runs timers on time and in order, whatever fails or comes late."""
 
 from __future__ import annotations
 
@@ -9,14 +9,17 @@ from datetime import UTC, datetime, timedelta
 from functools import partial
 
 import pytest
+from apscheduler.events import EVENT_JOB_ERROR
 
-from bot.jobs import heartbeat
-from bot.jobs.heartbeat import RETRY
+from bot.addresses import ChannelRef
+from bot.jobs import scheduler
+from bot.jobs.scheduler import MIN_RETRY_DELAY
+from bot.ports import Priority
 from bot.system import SystemClock
 from storage import outbox, record
 from storage.session import Session
 from tests.engine import tea
-from tests.engine.gateway import Faulty
+from tests.engine.gateway import Faulty, refused
 from tests.world import PATIENCE, START, Actor, World
 
 
@@ -76,7 +79,7 @@ async def test_many_at_once_are_all_done(tearoom: World) -> None:
     times = [at for _, _, at in await struck(tearoom)]
     assert len(times) == 130
     assert times == sorted(times)
-    assert await tearoom.app.heartbeat.next_due() is None
+    assert await tearoom.app.scheduler.find_next_due() is None
 
 
 async def test_many_that_wait_for_us_are_done_in_order_too(tearoom: World) -> None:
@@ -92,7 +95,7 @@ async def test_many_that_wait_for_us_are_done_in_order_too(tearoom: World) -> No
 
     await tearoom.app.store.write(promise)
     await asleep(tearoom, days=1)
-    await tearoom.app.heartbeat.tick()
+    await tearoom.app.scheduler.run_pending()
     assert [cup for _, cup, _ in await struck(tearoom)] == [f"C-{number}" for number in range(70, 0, -1)]
 
 
@@ -105,11 +108,13 @@ async def test_a_stop_waits_for_what_was_begun_and_not_for_all_that_is_due(tearo
 
     await tearoom.app.store.write(promise)
     tearoom.stage.clock.move(2 * HOUR)
-    tearoom.app.heartbeat.nudge()
-    await tearoom.app.heartbeat.stop()
+    running = asyncio.ensure_future(tearoom.app.scheduler.run_due_timers())
+    await asyncio.sleep(0)
+    await tearoom.app.scheduler.stop()
+    await running
     assert 0 < len(await struck(tearoom)) < 130
     await asleep(tearoom)
-    await tearoom.app.heartbeat.tick()
+    await tearoom.app.scheduler.run_pending()
     assert len(await struck(tearoom)) == 130
 
 
@@ -131,6 +136,19 @@ async def test_a_promise_taken_back_is_not_kept(tearoom: World) -> None:
     assert await struck(tearoom) == [("tea.whistle", "C-2", 3 * HOUR)]
 
 
+async def test_urgent_timers_run_before_older_ones_of_lower_priority(tearoom: World) -> None:
+    await kitchen(tearoom)
+
+    def add_timers(tx: Session) -> None:
+        for number, priority in enumerate(reversed(Priority), 1):
+            outbox.add_timer(tx, "tea whistle", f"cup1x{number}", START + number * MINUTE, priority)
+
+    await tearoom.app.store.write(add_timers)
+    tearoom.stage.clock.move(HOUR)
+    await tearoom.app.scheduler.run_pending()
+    assert [cup for _, cup, _ in await struck(tearoom)] == ["C-3", "C-2", "C-1"]
+
+
 # Late
 
 
@@ -145,7 +163,7 @@ async def test_what_is_right_whenever_it_comes_is_done_late(tearoom: World) -> N
     ana = await kitchen(tearoom)
     await ana.says('/tea boil C-1 "in 1 hour"')
     await asleep(tearoom, days=3)
-    await tearoom.app.heartbeat.tick()
+    await tearoom.app.scheduler.run_pending()
     assert await struck(tearoom) == [("tea.whistle", "C-1", timedelta(days=3))]
 
 
@@ -158,10 +176,10 @@ async def test_what_is_worse_than_silence_when_late_is_not_done(
     await ana.says('/tea boil C-1 "in 1 hour" kind:"tea rattle"')
     await asleep(tearoom, minutes=minutes)
     with caplog.at_level(logging.WARNING):
-        await tearoom.app.heartbeat.tick()
+        await tearoom.app.scheduler.run_pending()
     assert bool(await struck(tearoom)) == done
     assert ("too late" in caplog.text) != done  # nothing is left out silently
-    assert await tearoom.app.heartbeat.next_due() is None
+    assert await tearoom.app.scheduler.find_next_due() is None
 
 
 async def test_what_became_due_while_we_were_down_is_done_in_the_order_of_its_moments(tearoom: World) -> None:
@@ -170,7 +188,7 @@ async def test_what_became_due_while_we_were_down_is_done_in_the_order_of_its_mo
     await ana.says('/tea boil C-1 "in 3 hours"')
     await ana.says('/tea boil C-2 "in 1 hour"')
     await asleep(tearoom, days=3)
-    await tearoom.app.heartbeat.tick()
+    await tearoom.app.scheduler.run_pending()
     assert [cup for _, cup, _ in await struck(tearoom)] == ["C-2", "C-3", "C-1"]
 
 
@@ -187,8 +205,8 @@ async def test_one_that_fails_holds_up_nobody_and_is_tried_again(
         await tearoom.passes(hours=1)
     assert [cup for _, cup, _ in await struck(tearoom)] == ["C-2"]
     assert "steam" in caplog.text
-    due = await tearoom.app.heartbeat.next_due()
-    assert due == START + HOUR + RETRY
+    due = await tearoom.app.scheduler.find_next_due()
+    assert due == START + HOUR + MIN_RETRY_DELAY
     await tearoom.passes(minutes=5)
     assert await tearoom.reads(lambda tx: tea.timers_due(tx, "tea burst", "cup1x1")) == [START + HOUR]
 
@@ -204,7 +222,7 @@ async def test_a_promise_about_something_that_is_gone_is_dropped(tearoom: World)
     await kitchen(tearoom)
     await tearoom.app.store.write(lambda tx: outbox.add_timer(tx, "tea whistle", "cup1x99", START + HOUR))
     await tearoom.passes(hours=2)
-    assert await tearoom.app.heartbeat.next_due() is None
+    assert await tearoom.app.scheduler.find_next_due() is None
     assert await struck(tearoom) == []
 
 
@@ -240,107 +258,158 @@ async def test_summer_time_means_nothing_to_a_timer(tearoom: World) -> None:
     assert [START + at for _, _, at in await struck(tearoom)] == DST
 
 
-# By itself, on the system's clock
+# Under APScheduler, on the system clock
 
 
 @pytest.fixture
-async def clockwork(story_url: str) -> AsyncIterator[tuple[tea.TeaRoom, Faulty]]:
-    """A bot that keeps its promises by itself."""
+async def clockwork(
+    story_url: str, monkeypatch: pytest.MonkeyPatch
+) -> AsyncIterator[tuple[tea.TeaRoom, Faulty]]:
+    """A bot whose jobs run by themselves, and only when they are moved forward. It has posted its first card."""
+    monkeypatch.setattr(scheduler, "START_DELAY_SECONDS", 0)
+    monkeypatch.setattr(scheduler, "INTERVAL_SECONDS", 3600)
     gateway = Faulty()
-    room = tea.build(story_url, {"console": gateway}, SystemClock())
+    room = tea.build(story_url, {"console": gateway, "other": gateway}, SystemClock())
     callers = World(story_url).stage.callers
     await room.engine.handle(callers.says("ana", "/tea house Ceylon", tea.channel()))
     await room.engine.handle(callers.says("ana", "/tea cup", tea.channel()))
-    room.store.on_promise = room.heartbeat.nudge
-    await room.heartbeat.start()
+    room.store.on_promise = room.scheduler.wake
+    await room.scheduler.start()
+    await wait_for_post(gateway, "Cups on the shelf: 1")
     yield room, gateway
     await room.close()
 
 
-async def until_posted(gateway: Faulty, most: float = PATIENCE) -> list[str]:
-    """Waits for the next message."""
-    there = asyncio.Event()
-    gateway.on_change = lambda message: there.set()
-    await asyncio.wait_for(there.wait(), most)
-    return gateway.posted
+async def wait_for_post(gateway: Faulty, text: str) -> None:
+    changed = asyncio.Event()
+    gateway.on_change = lambda message: changed.set()
+    async with asyncio.timeout(PATIENCE):
+        while text not in gateway.posted:
+            await changed.wait()
+            changed.clear()
 
 
-async def test_it_wakes_at_the_next_moment(clockwork: tuple[tea.TeaRoom, Faulty]) -> None:
+async def enqueue(room: tea.TeaRoom, subject: str, platform: str = "console") -> None:
+    address, now = str(ChannelRef(platform, "local", "main")), SystemClock().now()
+    await room.store.write(partial(outbox.post, kind="tea call", subject=subject, address=address, at=now))
+
+
+def block_platform(gateway: Faulty, platform: str) -> tuple[asyncio.Event, asyncio.Event]:
+    """Make a platform hang. Return the event that says it does, and the one that lets it continue."""
+    hanging, resume = asyncio.Event(), asyncio.Event()
+
+    async def meanwhile(channel: ChannelRef) -> None:
+        if channel.platform == platform:
+            hanging.set()
+            await resume.wait()
+
+    gateway.meanwhile = meanwhile
+    return hanging, resume
+
+
+async def test_jobs_have_names_and_triggers(clockwork: tuple[tea.TeaRoom, Faulty]) -> None:
+    apscheduler = clockwork[0].scheduler.apscheduler
+    assert apscheduler is not None
+    jobs = apscheduler.get_jobs()
+    assert {job.id: str(job.trigger) for job in jobs} == {
+        "run_due_timers": "interval[1:00:00]",
+        "dispatch_outbox:console": "interval[1:00:00]",
+        "dispatch_outbox:other": "interval[1:00:00]",
+        "recover_leases": "interval[1:00:00]",
+        "purge_expired": "cron[minute='17']",
+    }
+    assert {(job.coalesce, job.max_instances, job.misfire_grace_time) for job in jobs} == {(True, 1, None)}
+
+
+async def test_a_job_is_moved_forward_to_the_next_timer(clockwork: tuple[tea.TeaRoom, Faulty]) -> None:
     room, gateway = clockwork
-    await until_posted(gateway)  # the shelf
     due = SystemClock().now() + timedelta(milliseconds=300)
     await room.store.write(lambda tx: outbox.add_timer(tx, "tea whistle", "cup1x1", due))
-    await until_posted(gateway)
+    await wait_for_post(gateway, "Tea! cup1x1")
     assert SystemClock().now() >= due
-    assert gateway.posted[-1] == "Tea! cup1x1"
 
 
-async def test_what_is_promised_now_is_said_now(clockwork: tuple[tea.TeaRoom, Faulty]) -> None:
+async def test_a_retry_that_a_running_job_schedules_is_not_skipped(
+    clockwork: tuple[tea.TeaRoom, Faulty],
+) -> None:
     room, gateway = clockwork
-    await until_posted(gateway)
+    gateway.fails(refused(retry_after=1))
+    await enqueue(room, "ready")
+    await wait_for_post(gateway, "Tea! ready")
+
+
+async def test_a_hanging_platform_delays_neither_timers_nor_other_platforms(
+    clockwork: tuple[tea.TeaRoom, Faulty],
+) -> None:
+    room, gateway = clockwork
+    hanging, resume = block_platform(gateway, "other")
+    await enqueue(room, "stuck", "other")
+    await asyncio.wait_for(hanging.wait(), PATIENCE)
+    await room.store.write(lambda tx: outbox.add_timer(tx, "tea whistle", "cup1x1", SystemClock().now()))
+    await wait_for_post(gateway, "Tea! cup1x1")
+    assert "Tea! stuck" not in gateway.posted
+    resume.set()
+    await wait_for_post(gateway, "Tea! stuck")
+
+
+async def test_a_flood_of_timers_does_not_delay_messages(clockwork: tuple[tea.TeaRoom, Faulty]) -> None:
+    room, gateway = clockwork
     now = SystemClock().now()
-    await room.store.write(lambda tx: outbox.post(tx, "tea call", "ready", str(tea.channel()), now))
-    assert (await until_posted(gateway))[-1] == "Tea! ready"
+
+    def flood(tx: Session) -> None:
+        for number in range(2000):
+            outbox.add_timer(tx, "tea whistle", "cup1x1", now - timedelta(seconds=number))
+        outbox.post(tx, "tea call", "ready", str(tea.channel()), now)
+
+    await room.store.write(flood)
+    await wait_for_post(gateway, "Tea! ready")
+    assert await room.store.read(lambda tx: tea.timers_due(tx, "tea whistle", "cup1x1"))
 
 
-async def test_the_sweep_finds_what_nobody_told_of(story_url: str, monkeypatch: pytest.MonkeyPatch) -> None:
-    """Such as a message of another instance, whose notice was lost."""
-    monkeypatch.setattr(heartbeat, "SWEEP", timedelta(milliseconds=50))
-    monkeypatch.setattr(heartbeat, "FIRST_BEAT", 0)
-    gateway = Faulty()
+async def test_the_interval_finds_work_that_nobody_announced(
+    story_url: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """For example a message that another instance claimed before it died."""
+    monkeypatch.setattr(scheduler, "INTERVAL_SECONDS", 0.05)
+    monkeypatch.setattr(scheduler, "START_DELAY_SECONDS", 0)
+    gateway, long_ago = Faulty(), SystemClock().now() - HOUR
     room = tea.build(story_url, {"console": gateway}, SystemClock())
-    await room.heartbeat.start()
-    for word in ("first", "second"):  # The beat at the start may find the first one.
-        now = SystemClock().now()
-        await room.store.write(
-            partial(outbox.post, kind="tea call", subject=word, address=str(tea.channel()), at=now)
-        )
-        assert (await until_posted(gateway))[-1] == f"Tea! {word}"
-        await asyncio.gather(*room.heartbeat._tasks)  # That beat is over.
+    await room.store.write(lambda tx: outbox.post(tx, "tea call", "lost", str(tea.channel()), long_ago))
+    await room.jobs.claim_messages(long_ago, {Priority.HIGH: 1}, "console")
+    await room.scheduler.start()
+    await wait_for_post(gateway, "Tea! lost")
     await room.close()
 
 
-async def test_stopping_finishes_what_is_under_way(clockwork: tuple[tea.TeaRoom, Faulty]) -> None:
-    room, gateway = clockwork
-    await until_posted(gateway)
-    on_its_way, go = asyncio.Event(), asyncio.Event()
-
-    async def meanwhile(channel: object) -> None:
-        on_its_way.set()
-        await go.wait()
-
-    gateway.meanwhile = meanwhile
-    now = SystemClock().now() + timedelta(milliseconds=50)  # so that the scheduler starts it
-    await room.store.write(lambda tx: outbox.post(tx, "tea call", "ready", str(tea.channel()), now))
-    await asyncio.wait_for(on_its_way.wait(), PATIENCE)
-    stopping = asyncio.ensure_future(room.heartbeat.stop())
-    await asyncio.sleep(0)
-    assert not stopping.done()
-    go.set()
-    await asyncio.wait_for(stopping, PATIENCE)
-    assert gateway.posted[-1] == "Tea! ready"
-    assert await room.store.read(lambda tx: outbox.next_due(tx, {"console"})) is None
-    # Nothing begins after the end.
-    await room.store.write(lambda tx: outbox.post(tx, "tea call", "late", str(tea.channel()), now))
-    assert not room.heartbeat._tasks
-    assert gateway.posted[-1] == "Tea! ready"
-
-
-async def test_stopping_while_the_next_moment_is_looked_for(
-    clockwork: tuple[tea.TeaRoom, Faulty], monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture
+async def test_stopping_finishes_the_message_that_is_being_sent(
+    clockwork: tuple[tea.TeaRoom, Faulty], caplog: pytest.LogCaptureFixture
 ) -> None:
     room, gateway = clockwork
-    await until_posted(gateway)
-    stopping: list[asyncio.Future[None]] = []
-
-    async def stopped_meanwhile(heartbeat: object) -> datetime:
-        stopping.append(asyncio.ensure_future(room.heartbeat.stop()))
-        await asyncio.sleep(0)
-        return SystemClock().now() + HOUR
-
-    monkeypatch.setattr("bot.jobs.heartbeat.Heartbeat.next_due", stopped_meanwhile)
-    room.heartbeat.nudge()
-    await asyncio.gather(*room.heartbeat._tasks)
-    await asyncio.wait_for(asyncio.gather(*stopping), PATIENCE)
-    assert stopping
+    hanging, resume = block_platform(gateway, "console")
+    await enqueue(room, "ready")
+    await asyncio.wait_for(hanging.wait(), PATIENCE)
+    stopping = asyncio.ensure_future(room.scheduler.stop())
+    await room.scheduler.find_next_due()  # Gives a shutdown the time to cancel the job.
+    assert not stopping.done()
+    resume.set()
+    await asyncio.wait_for(stopping, PATIENCE)
+    assert await room.scheduler.find_next_due() is None
+    await enqueue(room, "late")
+    await room.scheduler.run_pending()
+    assert gateway.posted[-1] == "Tea! ready"
     assert caplog.messages == []
+
+
+async def test_a_failed_job_is_logged_and_stays_scheduled(
+    clockwork: tuple[tea.TeaRoom, Faulty], caplog: pytest.LogCaptureFixture
+) -> None:
+    room, _ = clockwork
+    apscheduler, failed = room.scheduler.apscheduler, asyncio.Event()
+    assert apscheduler is not None
+    apscheduler.add_listener(lambda event: failed.set(), EVENT_JOB_ERROR)
+    await room.scheduler.run_pending()
+    room.store.close()
+    apscheduler.modify_job("purge_expired", next_run_time=SystemClock().now())
+    await asyncio.wait_for(failed.wait(), PATIENCE)
+    assert "job purge_expired failed and will run again" in caplog.messages
+    assert apscheduler.get_job("purge_expired").next_run_time.minute == 17

@@ -1,0 +1,393 @@
+"""The outbox dispatcher: sends queued messages and edits after their commit, and retries until they arrive.
+
+During a platform outage all of its messages wait, and none is given up. If the outcome of an attempt is unknown, the
+dispatcher searches the channel for the message's nonce. Where it cannot search, the message kind's `DoubtPolicy`
+decides between repeating the message with a note and giving it up.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import logging
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
+from datetime import datetime, timedelta
+from typing import Final, Generic
+
+from bot.addresses import ChannelRef, MessageRef
+from bot.blocks import Small
+from bot.boundary import View
+from bot.feature import DoubtPolicy, MessageContext, Registry
+from bot.jobs import outages
+from bot.ports import (
+    MISSED,
+    Clock,
+    ConversationGateway,
+    DueTimes,
+    Gateway,
+    Incomplete,
+    Jobs,
+    Outage,
+    OutboxMessage,
+    Priority,
+    Store,
+    T,
+    Unsearchable,
+)
+from bot.refusals import HELD, Fate, GatewayError, Hindrance
+from bot.text import Text
+
+log = logging.getLogger(__name__)
+
+BATCH_SIZE: Final = 20
+"""Messages claimed at once for a platform. After a crash, the outcome of every claimed message is unknown."""
+SLOW_BATCH_SECONDS = 0.25
+"""When a batch takes longer, another one starts beside it, so that a slow channel delays no other."""
+MAX_ATTEMPTS: Final = 12
+"""A message is given up after this many failures, which takes half an hour."""
+MIN_RETRY_SECONDS: Final = 1.0
+MAX_RETRY_SECONDS: Final = 300.0
+SUSPECT_DELAY: Final = timedelta(seconds=1)
+"""The message that revealed an outage is retried after the others, because it may have been the cause."""
+SEND_TIMEOUT: Final = timedelta(seconds=30)
+"""After this time the outcome of an attempt is unknown. It must be shorter than a lease."""
+BLOCKED_RETRY_DELAYS: Final = tuple(timedelta(minutes=minutes) for minutes in (1, 5, 30, 60))
+"""For a channel in which the bot may not write. The last delay repeats for `BLOCKED_RETRY_PERIOD`."""
+BLOCKED_RETRY_PERIOD: Final = timedelta(days=30)
+SHARED_LIMIT_CHANNELS: Final = BATCH_SIZE // 2
+"""If this many private conversations of one batch are rate limited, the limit applies to the whole platform."""
+MAX_PLATFORM_PAUSE: Final = timedelta(minutes=1)
+CARD_EDIT_INTERVAL: Final = timedelta(seconds=3)
+"""The shortest time between two edits of a card."""
+
+_EDIT_FAILURES: Final = (None, Hindrance.DELETED, Hindrance.UNFIT)
+"""Failures that prevent an edit, but not a new message."""
+_REPEAT_NOTE = Small(Text("This may be a repeat: we do not know whether it arrived before."))
+
+
+class OutboxDispatcher(Generic[T]):
+    """Sends the outbox through the gateways, by priority, keeping the order within each channel."""
+
+    def __init__(
+        self,
+        registry: Registry[T],
+        store: Store[T],
+        jobs: Jobs,
+        gateways: Mapping[str, Gateway],
+        clock: Clock,
+        card_edit_interval: timedelta = CARD_EDIT_INTERVAL,
+        send_timeout: timedelta = SEND_TIMEOUT,
+    ) -> None:
+        self._registry = registry
+        self._store = store
+        self._jobs = jobs
+        self._gateways = gateways
+        self.platforms = frozenset(gateways)
+        self._clock = clock
+        self._card_edit_interval = card_edit_interval
+        self._timeout_seconds = send_timeout.total_seconds()
+        self._rate_limited: dict[str, datetime] = {}
+        """When each rate-limited channel is free again."""
+        self._paused: dict[tuple[str, Priority], datetime] = {}
+        """Until when nothing is claimed, by platform and priority."""
+        self._outages: dict[str, Outage] = {}
+        """Known outages, by address prefix."""
+        self._blocked: dict[str, tuple[datetime, Hindrance]] = {}
+        """Channels in which the bot may not write: the time of the next attempt, and the reason."""
+        self._in_flight: dict[str, dict[str, Priority]] = {platform: {} for platform in gateways}
+        """By platform, the channels being sent to. Nothing more is claimed for them, which keeps their order."""
+        self._claiming: set[str] = set()
+        """Platforms for which messages are being claimed, or whose outage is being probed."""
+
+    async def dispatch(self, platform: str, stopping: asyncio.Event) -> None:
+        """Send a platform's due messages until none is left or `stopping` is set."""
+        batches: set[asyncio.Task[int]] = set()
+        may_have_more = True
+        try:
+            while True:
+                if may_have_more and not stopping.is_set():
+                    batches.add(asyncio.create_task(self._dispatch_batch(platform)))
+                if not batches:
+                    return
+                done, batches = await asyncio.wait(
+                    batches, timeout=SLOW_BATCH_SECONDS, return_when=asyncio.FIRST_COMPLETED
+                )
+                may_have_more = sum(batch.result() for batch in done) > 0 or not done
+        except asyncio.CancelledError:
+            for batch in batches:
+                batch.cancel()
+            raise
+        finally:
+            await asyncio.gather(*batches, return_exceptions=True)
+
+    def find_next_send_time(self, platform: str, due: DueTimes) -> datetime | None:
+        """Return when `dispatch` next has work for a platform, allowing for rate limits."""
+        times = [outage.until for outage in due.outages if outage.place.startswith(f"{platform}:")]
+        times += (
+            max(due_at, self._paused.get(queue, due_at))
+            for queue, due_at in due.messages.items()
+            if queue[0] == platform
+        )
+        return min(times, default=None)
+
+    async def _dispatch_batch(self, platform: str) -> int:
+        """Claim and send one batch. Calls may overlap: a later one claims messages for other channels."""
+        if platform in self._claiming:
+            return 0
+        self._claiming.add(platform)
+        try:
+            now, busy = self._clock.now(), tuple(self._in_flight[platform])
+            limits = self._count_free_slots(platform, now)
+            messages, current = await self._jobs.claim_messages(now, limits, platform, busy)
+            self._outages = {
+                place: outage
+                for place, outage in self._outages.items()
+                if not place.startswith(f"{platform}:")
+            } | {outage.place: outage for outage in current}
+            if to_probe := [outage for outage in current if outage.until <= now]:
+                return await self._try_to_end_outages(platform, to_probe, now)
+        finally:
+            self._claiming.discard(platform)
+        await self._send_batch(platform, messages, now)
+        return len(messages)
+
+    def _count_free_slots(self, platform: str, now: datetime) -> dict[Priority, int]:
+        """Return how many messages of each priority may be claimed. Less urgent ones in flight take up no slot."""
+        in_flight = self._in_flight[platform].values()
+        return {
+            priority: BATCH_SIZE - sum(other <= priority for other in in_flight)
+            for priority in Priority
+            if self._paused.get((platform, priority), now) <= now
+        }
+
+    # Outages
+
+    async def _try_to_end_outages(self, platform: str, to_probe: Sequence[Outage], now: datetime) -> int:
+        """End outages where the platform answers and accepts a first batch. Return how many messages were claimed."""
+        for outage in to_probe:
+            await self._probe(self._gateways[platform], outage)
+        answered = [outage for outage in to_probe if self._outages[outage.place] is outage]
+        if not answered:
+            return 0
+        claimed_at, places = self._clock.now(), frozenset(outage.place for outage in answered)
+        limits, busy = self._count_free_slots(platform, now), tuple(self._in_flight[platform])
+        messages, _ = await self._jobs.claim_messages(now, limits, platform, busy, places)
+        await self._send_batch(platform, messages, claimed_at)
+        for outage in answered:
+            if self._outages[outage.place] is outage:  # A failure would have replaced it.
+                log.warning("%s takes messages again", outage.place, extra={"action": "platform_back"})
+                await self._jobs.end_outage(outage)
+        return len(messages)
+
+    async def _probe(self, gateway: Gateway, outage: Outage) -> None:
+        """Check the platform with a harmless request. A real message might arrive without our knowing."""
+        started_at = self._clock.now()
+        try:
+            async with asyncio.timeout(self._timeout_seconds):
+                await gateway.reach(outage.place)
+        except TimeoutError:
+            await self._record_outage(outage.place, "no answer", started_at)
+        except GatewayError as error:
+            if error.away:
+                await self._record_outage(outage.place, str(error), started_at)
+
+    async def _record_outage(self, place: str, reason: str, started_at: datetime) -> Outage:
+        if place not in self._outages:
+            log.warning("%s takes no messages: %s", place, reason, extra={"action": "platform_away"})
+        outage = await self._jobs.record_outage(place, reason, started_at, self._clock.now())
+        self._outages[place] = outage
+        return outage
+
+    # Sending
+
+    async def _send_batch(
+        self, platform: str, messages: Sequence[OutboxMessage], claimed_at: datetime
+    ) -> None:
+        """Send to each channel in a task of its own. If one raises, the others finish first."""
+        if not messages:
+            return
+        priority = messages[0].priority
+        by_channel: dict[str, list[OutboxMessage]] = {}
+        for message in messages:
+            by_channel.setdefault(message.address, []).append(message)
+        self._in_flight[platform].update(dict.fromkeys(by_channel, priority))
+        sends = (self._send_in_order(platform, *channel, claimed_at) for channel in by_channel.items())
+        for error in filter(None, await asyncio.gather(*sends, return_exceptions=True)):
+            raise error
+        self._pause_on_shared_limit(platform, priority, [*by_channel])
+
+    def _pause_on_shared_limit(self, platform: str, priority: Priority, addresses: Sequence[str]) -> None:
+        """Stop claiming while a rate limit holds for the whole platform: each message would be rendered in vain.
+
+        A private conversation gets too few messages to reach a limit of its own, so many of them reveal a shared one.
+        """
+        limits = [
+            self._rate_limited[address]
+            for address in addresses
+            if address in self._rate_limited and ChannelRef.parse(address).is_private
+        ]
+        if len(limits) >= SHARED_LIMIT_CHANNELS:
+            until = min(*limits, self._clock.now() + MAX_PLATFORM_PAUSE)
+            self._paused.update({(platform, other): until for other in Priority if other >= priority})
+
+    async def _send_in_order(
+        self, platform: str, address: str, messages: Sequence[OutboxMessage], claimed_at: datetime
+    ) -> None:
+        """Send one channel's messages. A failure does not stop the later ones, but a rate limit does."""
+        try:
+            for message in messages:
+                now, until = self._clock.now(), self._rate_limited.get(address)
+                if (outage := self._outages.get(self._get_place(message))) is not None:
+                    until = max(until or outage.until, outage.until)
+                if until is not None and until > now:
+                    await self._jobs.postpone_message(message, until, message.doubted_at, counted=False)
+                elif (blocked := self._blocked.get(address)) is not None:
+                    await self._jobs.hold_message(message, *blocked, counted=False)
+                elif now - claimed_at > SEND_TIMEOUT:  # The lease could expire during the attempt.
+                    await self._jobs.release_message(message)
+                elif (until := await self._send(message)) is not None:
+                    self._rate_limited[address] = until
+                else:
+                    self._rate_limited.pop(address, None)
+        finally:
+            self._blocked.pop(address, None)
+            del self._in_flight[platform][address]
+
+    def _get_gateway(self, message: OutboxMessage) -> Gateway:
+        return self._gateways[message.address.partition(":")[0]]
+
+    def _get_place(self, message: OutboxMessage) -> str:
+        """Return the prefix of all addresses that share an outage with this message."""
+        return self._get_gateway(message).place(ChannelRef.parse(message.address))
+
+    async def _send(self, message: OutboxMessage) -> datetime | None:
+        """Send one message. Return when its channel is free again if it is rate limited, or else None."""
+        started_at, gateway = self._clock.now(), self._get_gateway(message)
+        channel = ChannelRef.parse(message.address)
+        was_sent = False
+        try:
+            if channel.is_private and isinstance(gateway, ConversationGateway):
+                async with asyncio.timeout(self._timeout_seconds):
+                    await gateway.open_conversation(channel)
+            content = await self._store.read(
+                lambda tx: render_message(tx, self._registry, message, started_at)
+            )
+            if content is None:
+                if message.posted is not None:
+                    async with asyncio.timeout(self._timeout_seconds):
+                        await gateway.delete(message.posted)
+                await self._jobs.drop_message(message, started_at)
+                return None
+            async with asyncio.timeout(self._timeout_seconds):
+                posted = await self._post_or_edit(message, content)
+            was_sent = True
+            if posted is None:
+                await self._jobs.give_up_message(message, Hindrance.DOUBTFUL, started_at)
+                return None
+            now = self._clock.now()
+            next_edit_at = now + self._card_edit_interval if message.card else now
+            await self._jobs.mark_sent(message, posted, content, now, next_edit_at)
+            if message.posted is None:
+                log.info(
+                    "message sent: kind=%s id=%d platform=%s",
+                    message.kind,
+                    message.id,
+                    channel.platform,
+                    extra={"action": "message_sent"},
+                )
+            return None
+        except GatewayError as error:
+            return await self._handle_failure(message, error, started_at)
+        except TimeoutError:
+            timeout = GatewayError("no answer", fate=Fate.UNKNOWN, away=True)
+            return await self._handle_failure(message, timeout, started_at)
+        except Exception:
+            log.exception("cannot send %s", message.kind, extra={"action": "message_error"})
+            fate = Fate.UNKNOWN if was_sent else Fate.NOT_SENT
+            bug = GatewayError("a fault on our side; see the log", fate=fate)
+            return await self._handle_failure(message, bug, started_at)
+
+    async def _post_or_edit(self, message: OutboxMessage, content: View) -> MessageRef | None:
+        """Return where the message is, or None if it may have arrived and must not be repeated."""
+        gateway = self._get_gateway(message)
+        is_card, is_doubted = message.card and message.kind != MISSED, message.doubted_at is not None
+        view = replace(content, nonce=message.nonce, card=is_card, doubted=is_doubted)
+        if message.posted is not None:
+            return await gateway.edit(message.posted, view)
+        channel = ChannelRef.parse(message.address)
+        channel = replace(channel, thread=view.thread or channel.thread)
+        if message.doubted_at is not None:
+            try:
+                found = await gateway.find(channel, message.nonce, message.doubted_at)
+            except Unsearchable:
+                kind = self._registry.messages.get(message.kind)
+                if kind is not None and kind.unknown is DoubtPolicy.PARK:
+                    return None
+                view = replace(view, blocks=(*view.blocks, _REPEAT_NOTE))
+            except Incomplete as incomplete:
+                return await gateway.edit(incomplete.message, view)
+            else:
+                if found is not None:
+                    # A card that was found still shows what was true when it arrived.
+                    return await gateway.edit(found, view) if message.card else found
+        return await gateway.post(channel, view)
+
+    async def _handle_failure(
+        self, message: OutboxMessage, error: GatewayError, started_at: datetime
+    ) -> datetime | None:
+        """Schedule a retry or give the message up. Return when its channel is free again if it is rate limited."""
+        now, place = self._clock.now(), self._get_place(message)
+        doubted_at = message.doubted_at or (started_at if error.fate is Fate.UNKNOWN else None)
+        is_known_outage = place in self._outages
+        if error.away and (is_known_outage or message.tries == 1):
+            until = (await self._record_outage(place, str(error), started_at)).until
+            if is_known_outage:
+                await self._jobs.postpone_message(message, until, doubted_at, counted=False)
+            else:  # If it fails again after others have arrived, the platform is not the cause.
+                await self._jobs.postpone_message(message, until + SUSPECT_DELAY, doubted_at, counted=True)
+            return None
+        level = logging.ERROR if error.hindrance is Hindrance.UNFIT else logging.WARNING
+        log.log(level, "not sent: %s", error, extra={"action": "message_failed", "kind": message.kind})
+        if error.retry_after is not None and not error.permanent and error.fate is Fate.NOT_SENT:
+            until = now + timedelta(seconds=max(error.retry_after, MIN_RETRY_SECONDS))
+            await self._jobs.postpone_message(message, until, doubted_at, counted=False)
+            return None if error.alone else until
+        max_attempts = len(BLOCKED_RETRY_DELAYS) + BLOCKED_RETRY_PERIOD // BLOCKED_RETRY_DELAYS[-1]
+        is_private = ChannelRef.parse(message.address).is_private
+        if error.hindrance and error.hindrance in HELD and not is_private and message.tries < max_attempts:
+            until = now + BLOCKED_RETRY_DELAYS[min(message.tries, len(BLOCKED_RETRY_DELAYS)) - 1]
+            self._blocked[message.address] = until, error.hindrance
+            await self._jobs.hold_message(message, until, error.hindrance, counted=True)
+            return None
+        kind = self._registry.messages.get(message.kind)
+        if error.permanent and message.posted and kind and kind.moves and error.hindrance in _EDIT_FAILURES:
+            await self._jobs.repost_card(message, now)
+            return None
+        if error.permanent or message.tries >= MAX_ATTEMPTS:
+            await self._jobs.give_up_message(message, error.trouble, now)
+            return None
+        delay_seconds = max(min(2.0**message.tries, MAX_RETRY_SECONDS), error.retry_after or 0.0)
+        until = now + timedelta(seconds=delay_seconds)
+        await self._jobs.postpone_message(message, until, doubted_at, counted=True)
+        return None
+
+
+def render_message(tx: T, registry: Registry[T], message: OutboxMessage, now: datetime) -> View | None:
+    """Render a queued message from current data, or return None if it is no longer needed."""
+    context = MessageContext(
+        tx=tx, at=now, subject=message.subject, address=message.address, registry=registry
+    )
+    kind = None if message.kind == MISSED else registry.messages[message.kind]
+    if ChannelRef.parse(message.address).is_mailing_list and (
+        (kind and not kind.on_lists) or tx.is_list_paused(message.address, now)
+    ):
+        return None
+    content = kind.view(context) if kind else outages.listed(context)
+    if content is None:
+        return None
+    if message.posted is None and not content.thread and not (kind and kind.begins):
+        beside = content.answers.channel.thread if content.answers else ""
+        content = replace(content, thread=beside or tx.post_of_page(message.address))
+    return replace(
+        content, blocks=registry.offered(tx, content.blocks), reader=replace(content.reader, now=now)
+    )

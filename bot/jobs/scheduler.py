@@ -1,0 +1,230 @@
+"""The APScheduler jobs that send reminders and digests, close polls and empty the outbox.
+
+    job id                       trigger                        work
+    run_due_timers               every 30 seconds, or when due  runs the timers listed below
+    dispatch_outbox:<platform>   every 30 seconds, or when due  sends that platform's queued messages
+    recover_leases               every 30 seconds               takes over from an instance that died
+    purge_expired                hourly, at minute 17 UTC       deletes data past its retention period
+
+A timer is a database row, committed with the command that set it, so a crash or a second instance loses nothing.
+APScheduler therefore keeps its memory job store and only decides when to look. The kind of a timer is the path of
+the command that it runs:
+
+    reminder strike                     a reminder that somebody set
+    digest send                         a coordinators' digest, or the weekly digest for a mailing list
+    poll start, poll expire             a poll opens or closes
+    poll tell, meeting remind           a poll or a meeting comes close enough to plan its reminders
+    action follow, request follow       an action item or a liaison request becomes due or overdue
+    rota ask, rota start, rota finish   a turn in a rotation is offered, begins or ends
+    meeting proceed                     a meeting is announced, begins or ends
+    me tell, me planned, me note        the notification planner
+
+These and the less common kinds are declared with `Right.CLOCK` in each feature's commands.
+
+On a virtual clock the scheduler is never started, and `Scheduler.run_pending` calls the same jobs directly.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import logging
+from collections import defaultdict
+from datetime import UTC, datetime, timedelta
+from importlib import import_module
+from typing import TYPE_CHECKING, Final, Generic
+
+from bot.engine import Engine
+from bot.jobs.outbox_dispatcher import OutboxDispatcher
+from bot.jobs.timers import run_timer
+from bot.ports import Clock, Jobs, Priority, T, Timer, Unavailable
+from bot.system import SystemClock
+
+if TYPE_CHECKING:
+    from apscheduler.events import JobEvent, JobExecutionEvent
+    from apscheduler.schedulers.asyncio import AsyncIOScheduler
+
+log = logging.getLogger(__name__)
+
+RUN_DUE_TIMERS: Final = "run_due_timers"
+DISPATCH_OUTBOX: Final = "dispatch_outbox:{platform}"
+RECOVER_LEASES: Final = "recover_leases"
+PURGE_EXPIRED: Final = "purge_expired"
+
+INTERVAL_SECONDS = 30.0
+START_DELAY_SECONDS = 0.5
+"""Importing APScheduler is slow, so commands that arrived during start-up are answered first."""
+TIMER_BATCH_SIZES: Final = {Priority.HIGH: 50, Priority.NORMAL: 10, Priority.LOW: 10}
+"""A batch shares a transaction, and votes wait for it. Digests and planner runs are slow, so they get small ones."""
+MIN_RETRY_DELAY: Final = timedelta(minutes=1)
+MAX_RETRY_DELAY: Final = timedelta(minutes=15)
+
+
+class Scheduler(Generic[T]):
+    """The background jobs of one instance."""
+
+    def __init__(self, engine: Engine[T], dispatcher: OutboxDispatcher[T], jobs: Jobs, clock: Clock) -> None:
+        self._engine = engine
+        self._dispatcher = dispatcher
+        self._jobs = jobs
+        self._clock = clock
+        self.apscheduler: AsyncIOScheduler | None = None
+        """None until it has started, and after it has stopped."""
+        self._locks: defaultdict[str, asyncio.Lock] = defaultdict(asyncio.Lock)
+        """By job id. They make a direct call wait for the same job under APScheduler."""
+        self._running: dict[str, asyncio.Event] = {}
+        """The jobs that APScheduler is running, by id. The event is set when the job ends."""
+        self._stopping = asyncio.Event()
+        self._starting: asyncio.Task[None] | None = None
+        self._rescheduling: asyncio.Task[None] | None = None
+        self._is_schedule_stale = False
+        self._has_clock_leapt = False
+
+    def _make_apscheduler(self) -> AsyncIOScheduler:
+        from apscheduler.events import EVENT_JOB_ERROR, EVENT_JOB_EXECUTED, EVENT_JOB_SUBMITTED
+        from apscheduler.schedulers.asyncio import AsyncIOScheduler
+        from apscheduler.triggers.cron import CronTrigger
+        from apscheduler.triggers.interval import IntervalTrigger
+
+        scheduler = AsyncIOScheduler(
+            timezone=UTC, job_defaults={"coalesce": True, "max_instances": 1, "misfire_grace_time": None}
+        )
+        interval = IntervalTrigger(seconds=INTERVAL_SECONDS, timezone=UTC)
+        scheduler.add_job(self.run_due_timers, interval, id=RUN_DUE_TIMERS)
+        for platform in sorted(self._dispatcher.platforms):
+            job_id = DISPATCH_OUTBOX.format(platform=platform)
+            scheduler.add_job(self.dispatch_outbox, interval, args=(platform,), id=job_id, name=job_id)
+        scheduler.add_job(self.recover_leases, interval, id=RECOVER_LEASES)
+        scheduler.add_job(self.purge_expired, CronTrigger(minute=17, timezone=UTC), id=PURGE_EXPIRED)
+        scheduler.add_listener(self._on_job_submitted, EVENT_JOB_SUBMITTED)
+        scheduler.add_listener(self._on_job_executed, EVENT_JOB_EXECUTED)
+        scheduler.add_listener(self._on_job_error, EVENT_JOB_ERROR)
+        return scheduler
+
+    # Jobs
+
+    async def run_due_timers(self) -> int:
+        """Run the due timers, by priority and then by due time, and return how many there were."""
+        count = 0
+        async with self._locks[RUN_DUE_TIMERS]:
+            while not self._stopping.is_set() and self._is_clock_reliable():
+                timers = await self._jobs.claim_timers(self._clock.now(), TIMER_BATCH_SIZES)
+                if not timers:
+                    break
+                # The store keeps this order, and lets the timers share a commit.
+                await asyncio.gather(*map(self._run_timer, timers))
+                count += len(timers)
+        return count
+
+    async def dispatch_outbox(self, platform: str) -> None:
+        """Send one platform's due messages."""
+        async with self._locks[DISPATCH_OUTBOX.format(platform=platform)]:
+            await self._dispatcher.dispatch(platform, self._stopping)
+
+    async def recover_leases(self) -> None:
+        """Requeue the messages that an instance was sending when it died."""
+        await self._jobs.recover_leases(self._clock.now())
+
+    async def purge_expired(self) -> None:
+        """Delete everything that is past its retention period, including the delivery log."""
+        await self._jobs.purge_expired(self._clock.now())
+
+    async def _run_timer(self, timer: Timer) -> None:
+        try:
+            await run_timer(self._engine, timer)
+        except Exception:
+            log.exception("timer %s failed", timer.kind, extra={"action": "timer_failed"})
+            now = self._clock.now()
+            # Waiting for as long as the timer is overdue doubles the delay with each attempt.
+            delay = min(max(now - timer.due_at, MIN_RETRY_DELAY), MAX_RETRY_DELAY)
+            await self._jobs.postpone_timer(timer.id, now + delay)
+
+    def _is_clock_reliable(self) -> bool:
+        leap = self._clock.leap
+        if leap and not self._has_clock_leapt:
+            log.error("the system's clock leapt by %s: no timer runs", leap, extra={"action": "clock_leapt"})
+        self._has_clock_leapt = bool(leap)
+        return not leap
+
+    # Running jobs directly
+
+    async def run_pending(self) -> None:
+        """Run timers and send messages until nothing is due any more."""
+        await self.run_due_timers()
+        while True:
+            await asyncio.gather(*map(self.dispatch_outbox, sorted(self._dispatcher.platforms)))
+            if not await self.run_due_timers():  # Sending can set timers, and those can queue messages.
+                return
+
+    async def find_next_due(self) -> datetime | None:
+        """Return when the next timer or message is due, or None if there is none."""
+        return min((await self._find_due_times()).values(), default=None)
+
+    async def _find_due_times(self) -> dict[str, datetime]:
+        """Return when each job next has work, by job id."""
+        due = await self._jobs.find_due_times(self._dispatcher.platforms)
+        times = {RUN_DUE_TIMERS: due.timer} if due.timer and self._is_clock_reliable() else {}
+        for platform in self._dispatcher.platforms:
+            if send_at := self._dispatcher.find_next_send_time(platform, due):
+                times[DISPATCH_OUTBOX.format(platform=platform)] = send_at
+        return times
+
+    # Running jobs under APScheduler
+
+    async def start(self) -> None:
+        """Start APScheduler in the background, and return at once."""
+        self._starting = asyncio.create_task(self._start_apscheduler())
+
+    async def _start_apscheduler(self) -> None:
+        await asyncio.sleep(START_DELAY_SECONDS)
+        await asyncio.to_thread(import_module, "apscheduler.schedulers.asyncio")
+        self.apscheduler = self._make_apscheduler()
+        self.apscheduler.start()
+        self.wake()
+
+    def wake(self) -> None:
+        """Move jobs forward to when they are next due. Call this after committing a timer or message."""
+        self._is_schedule_stale = True
+        if self.apscheduler is None or self._stopping.is_set():
+            return
+        if self._rescheduling is None or self._rescheduling.done():
+            self._rescheduling = asyncio.create_task(self._reschedule_jobs(self.apscheduler))
+
+    async def _reschedule_jobs(self, scheduler: AsyncIOScheduler) -> None:
+        while self._is_schedule_stale and not self._stopping.is_set():
+            self._is_schedule_stale = False
+            try:
+                due_times = await self._find_due_times()
+            except Unavailable as error:
+                log.warning("jobs stay on their interval: %s", error, extra={"action": "reschedule_failed"})
+                return
+            for job_id, due_at in due_times.items():
+                # APScheduler reads the system clock, and ours may have been moved.
+                run_at = SystemClock().now() + max(due_at - self._clock.now(), timedelta(0))
+                # APScheduler would skip a running job. It is rescheduled when it ends.
+                if job_id not in self._running and run_at < scheduler.get_job(job_id).next_run_time:
+                    scheduler.modify_job(job_id, next_run_time=run_at)
+
+    def _on_job_submitted(self, event: JobEvent) -> None:
+        self._running[event.job_id] = asyncio.Event()
+
+    def _on_job_executed(self, event: JobExecutionEvent) -> None:
+        self._running.pop(event.job_id).set()
+        self.wake()
+
+    def _on_job_error(self, event: JobExecutionEvent) -> None:
+        # The job is not moved forward: if the error persists, that would be a busy loop.
+        self._running.pop(event.job_id).set()
+        log.error("job %s failed and will run again", event.job_id, extra={"action": "job_failed"})
+
+    async def stop(self) -> None:
+        """Let running jobs finish their current batch, then shut down. Remaining work waits for the next start."""
+        self._stopping.set()
+        if self._starting is not None:
+            self._starting.cancel()
+        scheduler, self.apscheduler = self.apscheduler, None
+        if scheduler is not None:
+            # shutdown() cancels running coroutines, which could interrupt a message that is being sent.
+            scheduler.pause()
+            await asyncio.gather(*(ended.wait() for ended in self._running.values()))
+            scheduler.shutdown()
+        await asyncio.gather(*filter(None, (self._starting, self._rescheduling)), return_exceptions=True)
