@@ -29,7 +29,7 @@ REFUSED: Final = (
 HAS_THREAD: Final = 160004
 """The message has a thread already."""
 NO_COMMON_SERVER: Final = 50278
-"""They left every server where we are, or were banned."""
+"""The bot and the person share no server. Either of them may have been removed."""
 _REASON: Final = 100
 """Characters of Discord's reason that we keep."""
 _TOO_FAST: Final = 40003
@@ -45,7 +45,7 @@ _HINDRANCES: Final = {
     50008: Hindrance.POSTS_ONLY,
     50007: Hindrance.CLOSED,
     50013: Hindrance.SHUT_OUT,
-    NO_COMMON_SERVER: Hindrance.CLOSED,
+    NO_COMMON_SERVER: Hindrance.NO_SHARED_SERVER,
     50035: Hindrance.UNFIT,
     160005: Hindrance.LOCKED,
     200000: Hindrance.BLOCKED,

@@ -6,6 +6,10 @@ from typing import Final
 
 TEXT: Final = 4000
 """Characters of all texts in a message together."""
+CONTENT: Final = 2000
+"""Characters of an ordinary message."""
+ROWS: Final = 5
+"""Rows of buttons below an ordinary message."""
 NOTICE: Final = 300
 """Characters of the line for notifications. Phones show fewer."""
 COMPONENTS: Final = 40

@@ -4,11 +4,13 @@ from __future__ import annotations
 
 import hashlib
 from collections.abc import Iterable, Mapping
-from typing import Any, Self
+from typing import Any, Final, Self
 
 from adapters.message_pages import MOST_PAGES
 from bot.frozen import frozen
 
+MAX_PRIVATE_PAGES: Final = 2 * MOST_PAGES
+"""An ordinary message holds half the text of a card."""
 _IN_THREAD, _BELOW = "+", "."
 
 
@@ -67,7 +69,7 @@ def pages(nonce: str, ids: Mapping[int, str]) -> tuple[Mapping[int, str], int]:
     posted."""
     known = {
         (page, of): ids[key]
-        for of in range(MOST_PAGES + 1)
+        for of in range(MAX_PRIVATE_PAGES + 1)
         for page in range(max(of, 1))
         if (key := mark(nonce, page, of)) in ids
     }

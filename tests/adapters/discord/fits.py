@@ -12,6 +12,7 @@ import discord
 from adapters.discord.answers import message, one_page
 from adapters.discord.hints import UNTOLD
 from adapters.discord.modals import modal
+from adapters.discord.private_messages import render_private_message
 from adapters.discord.rendering import posted
 from adapters.message_pages import MOST_PAGES
 from bot.blocks import Block
@@ -51,6 +52,9 @@ def _check(blocks: tuple[Block, ...], reader: Reader) -> None:
         for page in range(len(each.pages))
         for fault in allowed.message(body_of(each.view(page), each.mentions))
     ]
+    for private in render_private_message(View(blocks, reader), UNTOLD):
+        body = {"content": private.content, "components": components_of(private.make_view(1000))}
+        faults += allowed.message(body | {"allowed_mentions": private.mentions.to_dict()})
     reply = Reply(blocks, reader=reader)
     shown_whole, fits = message(reply, UNTOLD)
     faults += allowed.message(body_of(shown_whole))

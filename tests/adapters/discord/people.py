@@ -36,7 +36,8 @@ class Heard:
 
 def text_of(message: dict[str, Any]) -> str:
     """All words of a message."""
-    return "\n".join(each["content"] for each in _all(message.get("components", ())) if each["type"] == 10)
+    texts = [each["content"] for each in _all(message.get("components", ())) if each["type"] == 10]
+    return "\n".join(texts) or message.get("content") or ""
 
 
 def buttons(message: dict[str, Any]) -> dict[str, str]:

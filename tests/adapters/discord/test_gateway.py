@@ -22,13 +22,14 @@ from bot.system import VirtualClock
 from bot.text import Text, When
 from tests.adapters.discord import payloads
 from tests.adapters.discord.double import Discord, Fault
-from tests.adapters.discord.people import text_of
+from tests.adapters.discord.people import buttons, text_of
 from tests.adapters.discord.rights import GIVE, PIN
 
 NOW = datetime.fromisoformat(payloads.NOW)
 HOME = ChannelRef("discord", payloads.GUILD, payloads.HOME)
 POSTS = f"/channels/{payloads.HOME}/messages"
 NONCE = "a" * 24
+PRIVATE = ChannelRef.private(AccountRef("discord", "", "700000000000000001"))
 
 
 def view(*blocks: Block, nonce: str = NONCE) -> View:
@@ -222,7 +223,7 @@ async def test_what_somebody_deleted_while_it_was_doubtful_is_not_said_again(wir
         (403, 50001, True, Hindrance.SHUT_OUT),
         (403, 50013, True, Hindrance.SHUT_OUT),
         (403, 50007, True, Hindrance.CLOSED),
-        (403, 50278, True, Hindrance.CLOSED),
+        (403, 50278, True, Hindrance.NO_SHARED_SERVER),
         (400, 40003, False, None),
         (403, 160005, True, Hindrance.LOCKED),
         (400, 200000, True, Hindrance.BLOCKED),
@@ -265,6 +266,55 @@ async def test_private_conversations_are_opened_slowly(wire: Wire) -> None:
     assert later.value.retry_after == 60
     wire.clock.move(timedelta(minutes=1))
     await wire.gateway.post(people[5], view(nonce="5" * 24))
+
+
+def item(title: str, *labels: str) -> tuple[Block, ...]:
+    about = Text("{text}", text=title)
+    row = (
+        Button(Text("{text}", text=label), "me", (("page", f"{title} {label}"),), about=about)
+        for label in labels
+    )
+    return Paragraph(about), Buttons(tuple(row))
+
+
+async def test_a_private_message_is_one_request_with_its_text_as_content(wire: Wire) -> None:
+    await wire.gateway.open_conversation(PRIVATE)
+    wire.discord.requests.clear()
+    posted = await wire.gateway.post(PRIVATE, view(*item("Adopt", "Yes", "No")))
+    (request,) = wire.discord.requests
+    assert (request.method, request.body["content"]) == ("POST", "Adopt")
+    assert not request.body.get("flags", 0) & (1 << 15 | 1 << 12), "no layout, and not silent"
+    assert list(buttons(request.body)) == ["Yes", "No"]
+    await wire.gateway.edit(posted, view(Paragraph(Text("You voted yes."))))
+    assert wire.said == ["You voted yes."]
+
+
+async def test_in_a_private_message_items_and_their_buttons_share_a_number(wire: Wire) -> None:
+    items = (block for title in "ABCDE" for block in item(title, "Yes", "No", "Abstain"))
+    await wire.gateway.post(PRIVATE, view(*items, Buttons((Button(Text("Settings"), "settings"),))))
+    (message,) = wire.discord.messages.values()
+    assert message["content"].startswith("1 · A\n\n2 · B")
+    rows = [[button["label"] for button in row["components"]] for row in message["components"]]
+    assert rows[0] == ["1 · Yes", "1 · No", "1 · Abstain"]
+    assert rows[4] == ["5 · Yes", "5 · No", "5 · Abstain", "Settings"]
+
+
+async def test_in_a_private_message_an_item_stays_with_its_buttons(wire: Wire) -> None:
+    items = (block for title in "ABCDEF" for block in item(title, "Yes", "No", "Abstain"))
+    await wire.gateway.post(PRIVATE, view(*items))
+    _, second = wire.discord.messages.values()
+    assert (second["content"], list(buttons(second))) == ("6 · F", ["6 · Yes", "6 · No", "6 · Abstain"])
+
+
+@pytest.mark.parametrize("paragraphs", [1, 5])
+async def test_a_private_message_is_found_again_even_if_it_is_long_or_has_no_buttons(
+    wire: Wire, paragraphs: int
+) -> None:
+    texts = [str(number) * 900 for number in range(paragraphs)]
+    posted = await wire.gateway.post(PRIVATE, view(*(Paragraph(Text("{text}", text=text)) for text in texts)))
+    assert "\n\n".join(wire.said) == "\n\n".join(texts)
+    wire.clock.move(timedelta(minutes=10))
+    assert await wire.gateway.find(PRIVATE, NONCE, NOW) == posted
 
 
 async def test_a_thread_is_written_to_itself(wire: Wire) -> None:

@@ -104,3 +104,4 @@ async def test_that_we_share_no_server_with_somebody_says_nothing_of_them(town: 
     await town.discord.until(lambda: not town.discord.faults)
     await town.settles()
     assert "Meet again?" in (await ben.uses("poll list", private=True)).text
+    assert "I cannot message you." not in (await ben.uses("inbox", private=True)).text

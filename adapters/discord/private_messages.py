@@ -1,0 +1,131 @@
+"""Private messages as ordinary Discord messages: `content`, and rows of buttons below it.
+
+A phone's notification shows `content`, but nothing of a message that is built from layout components. An ordinary
+message cannot place buttons between its lines, so items and their buttons share a number.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import dataclass, field, replace
+from typing import Final
+
+import discord
+from discord import ui
+
+from adapters.discord.hints import Hints
+from adapters.discord.limits import CONTENT, ROW, ROWS
+from adapters.discord.markup import PLAIN, DiscordMarkup
+from adapters.discord.message_pages import MAX_PRIVATE_PAGES
+from adapters.discord.rendering import CUT, Control, Part, allow_mentions, make_view, render_parts, split_text
+from adapters.message_pages import NOT_NEEDED
+from bot.blocks import Block, Button, Buttons, Paragraph, State
+from bot.boundary import View
+from bot.text import Text, Words
+from bot.text.short import cut
+from bot.text.writer import write
+
+_SEPARATOR: Final = "\n\n"
+_CONTINUED: Final = Text("Continued from above.")
+_INBOX: Final = Buttons((Button(Text("My inbox"), "me"),))
+
+
+@dataclass(slots=True)
+class PrivatePage:
+    """One Discord message."""
+
+    mentions: discord.AllowedMentions
+    content: str = ""
+    rows: list[Sequence[Control]] = field(default_factory=list)
+
+    def make_view(self, mark: int) -> ui.View:
+        """Return the buttons. The first one has `mark` as its id, by which the message can be found again."""
+        return make_view(_pack(self.rows), mark)
+
+
+def render_private_message(
+    view: View, hints: Hints, *, min_pages: int = 1, max_pages: int = MAX_PRIVATE_PAGES
+) -> list[PrivatePage]:
+    """Render a private message. It has one page unless it exceeds Discord's limits for text or buttons."""
+    markup = DiscordMarkup(hints)
+    parts = list(render_parts(_number_items(view.blocks), view.reader, markup))
+    mentions = allow_mentions(markup.pings)
+    pages = [PrivatePage(mentions)]
+    for text, rows in _pair_texts_with_rows(parts):
+        page = pages[-1]
+        content = _SEPARATOR.join(filter(None, (page.content, text)))
+        if len(content) > CONTENT or (page.rows and len(_pack([*page.rows, *rows])) > ROWS):
+            pages.append(PrivatePage(mentions, text))
+        else:
+            page.content = content
+        for row in rows:
+            if len(_pack([*pages[-1].rows, row])) > ROWS:
+                pages.append(PrivatePage(mentions, write(_CONTINUED, view.reader, PLAIN)))
+            pages[-1].rows.append(row)
+    if len(pages) > max_pages:
+        note, last = write(CUT, view.reader, PLAIN), pages[max_pages - 1]
+        last.content = cut(last.content, CONTENT - len(_SEPARATOR) - len(note)) + _SEPARATOR + note
+        del pages[max_pages:]
+    pages += (
+        PrivatePage(mentions, write(NOT_NEEDED, view.reader, PLAIN)) for _ in range(min_pages - len(pages))
+    )
+    for page in pages:
+        if not page.rows:  # Only a component can carry the mark.
+            page.rows += map(_list_controls, render_parts((_INBOX,), view.reader, markup))
+    return pages
+
+
+def _pair_texts_with_rows(parts: Iterable[Part]) -> list[tuple[str, list[Sequence[Control]]]]:
+    """Pair each text with the rows that follow it, so that a page break does not part an item from its buttons."""
+    pairs: list[tuple[str, list[Sequence[Control]]]] = [("", [])]
+    for part in parts:
+        if isinstance(part, str):
+            pairs += ((text, []) for text in _split(part))
+        elif row := _list_controls(part):
+            pairs[-1][1].append(row)
+    return pairs
+
+
+def _list_controls(part: Sequence[object]) -> list[Control]:
+    return [item for item in part if isinstance(item, ui.Button | ui.Select)]
+
+
+def _split(text: str) -> Iterator[str]:
+    while len(text) > CONTENT:
+        first, text = split_text(text, CONTENT)
+        yield first
+    yield text
+
+
+def _pack(rows: Sequence[Sequence[Control]]) -> Sequence[Sequence[Control]]:
+    """Join neighbouring rows of buttons, from the end, until there are no more than Discord allows."""
+    packed = list(rows)
+    for index in reversed(range(len(packed) - 1)):
+        joined = [*packed[index], *packed[index + 1]]
+        if len(packed) > ROWS and len(joined) <= ROW and all(isinstance(item, ui.Button) for item in joined):
+            packed[index : index + 2] = [joined]
+    return packed
+
+
+def _number_items(blocks: Sequence[Block]) -> list[Block]:
+    """Number each item and its buttons, if several items have buttons. `Button.about` marks the buttons of an item."""
+    numbered, items, text_index = list(blocks), [], None
+    for index, block in enumerate(blocks):
+        if isinstance(block, Paragraph | State):
+            text_index = index
+        elif isinstance(block, Buttons) and text_index is not None and any(b.about for b in block.buttons):
+            items.append((text_index, index, block))
+            text_index = None
+    for number, (text_index, index, buttons) in enumerate(items if len(items) > 1 else (), 1):
+        text = blocks[text_index]
+        assert isinstance(text, Paragraph | State)
+        numbered[text_index] = Paragraph(
+            _number(number, text.text if isinstance(text, Paragraph) else text.marked)
+        )
+        labelled = (replace(button, label=_number(number, button.label)) for button in buttons.buttons)
+        numbered[index] = replace(buttons, buttons=tuple(labelled))
+    return numbered
+
+
+def _number(number: int, words: Words) -> Words:
+    return Text("{number} · {text}", number=number, text=words)
