@@ -1,9 +1,9 @@
-"""When the one message a day goes to a person: by their own clock, on days that are not quiet."""
+"""When a person's regular message is sent: by their own clock, on days that are not quiet."""
 
 from __future__ import annotations
 
 from datetime import date, datetime, time, timedelta
-from enum import Enum, StrEnum
+from enum import StrEnum
 from typing import Final
 
 from bot.blocks import Block, Button, Buttons, Heading, Paragraph
@@ -31,19 +31,6 @@ class Frequency(StrEnum):
     """Never: the channel names them."""
 
 
-class Delivery(Enum):
-    """How somebody hears that something is new for them."""
-
-    MESSAGE = "message"
-    """In their next message, or at once."""
-    INBOX = "inbox"
-    """They had their message of today: it is added there, and nothing makes a sound."""
-    CHANNEL = "channel"
-    """No private message reaches them, so the channel names them."""
-    NOWHERE = "nowhere"
-    """They are on a list, and have not come yet."""
-
-
 @frozen
 class Rhythm:
     """`quiet` are days of the week without messages; Monday is 0."""
@@ -64,9 +51,8 @@ class Rhythm:
             day += DAY
         return self._on(day)
 
-    def last(self, before: datetime) -> datetime:
-        """When the message of the day goes in which this moment lies, or else the last one before."""
-        day = self.day(before)
+    def get_last_by(self, day: date) -> datetime:
+        """Return the time of the last message on or before a given day."""
         while not self._has_message(day):
             day -= DAY
         return self._on(day)

@@ -33,6 +33,8 @@ class News:
     group: int
     short: str = ""
     """The id of its page, such as D-2."""
+    poll: str = ""
+    """The short id of the poll whose result it is. The delivery log lists it under that id."""
     is_public: bool = False
     """Everybody may read all of it, so its e-mail can be forwarded."""
     brief: Words | None = None

@@ -97,6 +97,8 @@ class Item:
     by blanks, are one topic."""
     short: str = ""
     """The short id of the page to which its title leads in an e-mail."""
+    opened_at: datetime | None = None
+    """When it opened, if it is in `Section.OPEN`."""
 
 
 class Result(StrEnum):

@@ -9,7 +9,7 @@ from difflib import get_close_matches
 from typing import NoReturn
 
 from bot import __version__
-from bot.app import count, export, verify
+from bot.app import count, deliveries, export, verify
 
 COMMANDS = {
     "run": "start every configured platform; with none, the playground in your browser",
@@ -22,6 +22,7 @@ COMMANDS = {
     "backup": "copy the database to a file, also while Convenor runs",
     "restore": "go on from a backup: old votes do not decide, and everybody is told",
     "export": export.ABOUT,
+    "deliveries": deliveries.DESCRIPTION,
     "verify": verify.ABOUT,
     **count.COMMANDS,
 }
@@ -66,7 +67,7 @@ def _whole() -> ArgumentParser:
         )
         for name, about in COMMANDS.items()
     }  # fmt: skip
-    for name in ("run", "console", "play", "check", "migrate", "backup", "restore", "export"):
+    for name in ("run", "console", "play", "check", "migrate", "backup", "restore", "export", "deliveries"):
         made[name].add_argument("--database", metavar="URL", help="instead of CONVENOR_DATABASE_URL")
     made["console"].add_argument("--as", dest="name", metavar="NAME", help="who you are in the terminal")
     for name in ("run", "console"):
@@ -95,6 +96,7 @@ def _whole() -> ArgumentParser:
     for name in count.COMMANDS:
         count.add_arguments(name, made[name])
     export.add_arguments(made["export"])
+    deliveries.add_arguments(made["deliveries"])
     verify.add_arguments(made["verify"])
     made["backup"].add_argument("file", metavar="FILE", help="the copy")
     made["restore"].description = (

@@ -13,7 +13,7 @@ from bot.feature import Call
 from bot.frozen import frozen
 from bot.people import Context
 from commands.record import restoring
-from storage import copies, outbox, recipients, revocations, tokens
+from storage import copies, notifications, outbox, recipients, revocations, tokens
 from storage.copies import last_moment
 from storage.database import Database
 from storage.groups import groups, links, people
@@ -83,6 +83,7 @@ async def _go_on(app: App, since: datetime) -> int:
     # What was due meanwhile is done, and nobody is told: they were, or they read the one message below.
     await app.scheduler.run_pending()
     await app.store.write(lambda tx: outbox.drop_due(tx, app.clock.now()), long=True)
+    await app.store.write(lambda tx: notifications.drop_unqueued(tx, app.clock.now()), long=True)
     for group_id in every:
         await app.store.write(partial(_tell_group, app, group_id), long=True)
     return len(every)

@@ -17,7 +17,7 @@ the command that it runs:
     action follow, request follow       an action item or a liaison request becomes due or overdue
     rota ask, rota start, rota finish   a turn in a rotation is offered, begins or ends
     meeting proceed                     a meeting is announced, begins or ends
-    me tell, me planned, me note        the notification planner
+    me tell, me planned, me note        the notification planner (commands/personal/planner.py)
 
 These and the less common kinds are declared with `Right.CLOCK` in each feature's commands.
 

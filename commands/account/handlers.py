@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from datetime import datetime
 
 from bot.addresses import AccountRef, ChannelRef
 from bot.auth import NEW_LINK_DELAY, REVERT_PERIOD
@@ -15,7 +16,7 @@ from bot.refusals import Refusal, Unchanged, not_found
 from bot.text import Plural, Text, Words
 from commands.account.commands import ChangeEmail, RevertEmail, SignOut
 from commands.account.messages import EMAIL_ADDED
-from storage import email_changes, news, outbox, revocations, tokens
+from storage import email_changes, news, notifications, outbox, revocations, tokens
 from storage.groups import links, people
 from storage.person import merge_people
 from storage.session import Session
@@ -62,7 +63,7 @@ def change_email(call: Call[Session], command: ChangeEmail) -> Reply:
     if previous.casefold() == address.casefold():
         raise Unchanged(Text("{address} is already your email address.", address=address))
     web.keep(tx, account, address)
-    _resume_emails(tx, call.person.id)
+    _resume_emails(tx, call.person.id, call.at)
     changed = Text("Your email address is now {address}.", address=address)
     if not previous:
         for other in links.accounts(tx, call.person.id):
@@ -108,7 +109,7 @@ def revert_email(call: Call[Session], command: RevertEmail) -> Reply:
         raise expired
     email_changes.delete_from(tx, change.account, change.id)
     web.keep(tx, account, previous)
-    _resume_emails(tx, person_id)
+    _resume_emails(tx, person_id, call.at)
     ended = _revoke_credentials(call, account)
     outbox.post(tx, SIGN_IN_LINK, "", str(ChannelRef.private(account)), call.at + NEW_LINK_DELAY)
     return Reply(
@@ -120,10 +121,11 @@ def revert_email(call: Call[Session], command: RevertEmail) -> Reply:
     )
 
 
-def _resume_emails(tx: Session, person_id: int) -> None:
+def _resume_emails(tx: Session, person_id: int, now: datetime) -> None:
     """Send emails again after a bounce, or after someone switched them off."""
     if mailbox := news.mailbox(tx, person_id):
         rhythm = mailbox.rhythm
         if rhythm.often is Frequency.CHANNEL:
             rhythm = replace(rhythm, often=Frequency.DAILY)
         news.store_mailbox(tx, replace(mailbox, rhythm=rhythm, refused_at=None))
+        notifications.wake(tx, person_id, now)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from bot.feature import Feature, GroupBegan, Handler, Lookup, Message, Overview
+from bot.feature import Feature, GroupBegan, GroupZoneChanged, Handler, Lookup, Message, Overview
 from bot.text import Text
 from commands.digest import commands, handlers, letter, page
 from storage import outbox
@@ -14,16 +14,17 @@ feature = Feature[Session](
     about=Text("the week of the group, and the digest for coordinators"),
     commands=(
         Handler(commands.Schedule, handlers.schedule),
-        Handler(commands.Now, handlers.now),
+        Handler(commands.Now, handlers.show),
         Handler(commands.Send, handlers.send),
     ),
     records=(Lookup("digest", handlers.find, lambda call, typed, suits: (), lambda digest: str(digest.key)),),
     messages=(
-        Message(handlers.THIS_WEEK, handlers.this_week, on_lists=True),
+        Message(handlers.THIS_WEEK, handlers.render_issue, on_lists=True),
+        Message(handlers.DIGEST, handlers.render_issue),
         Message(group_page.PAGE, page.card, begins=True, moves=True),
         Message(outbox.REMOVED, lambda context: None),
     ),
-    on={GroupBegan: handlers.group_began},
-    overview=Overview(news=letter.this_week, below=handlers.digests_of),
+    on={GroupBegan: handlers.on_group_began, GroupZoneChanged: handlers.on_group_zone_changed},
+    overview=Overview(news=letter.this_week),
     entries={"digest.scheduled": Text("Rhythm of the digest changed")},
 )

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Collection
+from dataclasses import replace
 from datetime import datetime, timedelta
 
 from bot.addresses import ChannelRef
@@ -21,7 +22,12 @@ from storage.session import Session
 
 WEEK = timedelta(days=7)
 MOST = 3
-"""Decisions, polls and things that need care that are shown at once."""
+"""Open polls, coming events and things that need care that are shown at once."""
+MAX_RESULTS = 10
+"""Results that are named under one heading. More are counted."""
+OVERLAP = timedelta(minutes=1)
+"""A poll that ends as a digest is issued may have a time just before the end of its period, yet not be in it."""
+_RESULT_SECTIONS = (Section.DECIDED, Section.UNDECIDED)
 
 
 @frozen
@@ -45,8 +51,12 @@ class Lines:
 @frozen
 class Week:
     group: Group
+    period: tuple[datetime, datetime]
+    oldest_result_at: datetime | None
     decided: Lines
     undecided: Lines
+    without_result: Lines
+    """For coordinators, polls with too few votes. Others find them in `undecided`."""
     open: Lines
     """What one can vote on."""
     standing: tuple[tuple[Words, Words], ...]
@@ -74,23 +84,30 @@ def read_week(
     read_in: ChannelRef | None = None,
     page: int = 0,
     by_mail: bool = False,
+    results: Collection[str] | None = None,
 ) -> Week:
     """What happened after `since`, and what comes before `until`. Titles lead to their cards in the channel that it is
-    `read_in`, or near it. `by_mail` they lead to pages. `page` shows further decisions and polls."""
+    `read_in`, or near it. `by_mail` they lead to pages. `page` shows further decisions and polls. `results` are
+    the polls to report, from `select_results`. None means all that ended after `since`."""
     context = ReportContext(
         registry=registry, tx=tx, at=at, group=group, since=since, until=until or at + WEEK,
         coordinates=coordinates, person=person,
     )  # fmt: skip
     channels = near(groups.homes(tx, group.id), read_in) if read_in else []
 
-    def lines(items: list[Item], page: int = 0) -> Lines:
-        shown = items[page * MOST :][:MOST]
+    def lines(items: list[Item], page: int = 0, limit: int = MOST) -> Lines:
+        shown = items[page * limit :][:limit]
         written = (_mailed(item, group) if by_mail else line_of(tx, item, channels) for item in shown)
-        return Lines(tuple(written), len(items[page * MOST :]) - len(shown))
+        return Lines(tuple(written), len(items[page * limit :]) - len(shown))
 
-    decided, undecided, to_vote_on = (
-        items_of(registry, context, section) for section in (Section.DECIDED, Section.UNDECIDED, Section.OPEN)
-    )
+    def list_results(section: Section) -> list[Item]:
+        if results is None:
+            return items_of(registry, context, section)
+        candidates = items_of(registry, replace(context, since=since - OVERLAP), section)
+        return [item for item in candidates if _get_key(item) in results]
+
+    decided, undecided = map(list_results, _RESULT_SECTIONS)
+    to_vote_on = items_of(registry, context, Section.OPEN)
     standing = [] if coordinates else items_of(registry, context, Section.STANDING)
     coming = items_of(registry, context, Section.COMING)
     care, ahead = [each for each in coming if each.urgent], [each for each in coming if not each.urgent]
@@ -100,8 +117,11 @@ def read_week(
 
     return Week(
         group=group,
-        decided=lines(decided, page),
-        undecided=lines(undecided, page),
+        period=(since, at),
+        oldest_result_at=min((item.at for item in (*decided, *undecided)), default=None),
+        decided=lines(decided, page, MAX_RESULTS),
+        undecided=lines([item for item in undecided if not item.urgent], page, MAX_RESULTS),
+        without_result=lines([item for item in undecided if item.urgent], page, MAX_RESULTS),
         open=lines(to_vote_on, page),
         # Only one's own e-mail can lead to the year of a private group. Chats have the pinned card for that.
         standing=tuple(
@@ -114,6 +134,43 @@ def read_week(
         is_news=bool(decided or undecided or to_vote_on or care)
         or any(since < item.at <= at for item in standing),
     )
+
+
+def select_results(
+    registry: Registry[Session],
+    tx: Session,
+    group: Group,
+    now: datetime,
+    since: datetime,
+    reported: Collection[str],
+) -> tuple[str, ...]:
+    """Return the keys of the polls for a new digest, so that each result is in exactly one.
+
+    Args:
+        registry: All features.
+        tx: The transaction.
+        group: The digest's group.
+        now: The end of its period.
+        since: The end of the previous digest's period.
+        reported: The polls in the previous digest. They are repeated only if their outcome has changed since.
+    """
+
+    def list_keys(start: datetime) -> set[str]:
+        context = ReportContext(
+            registry=registry, tx=tx, at=now, group=group, since=start, until=now, coordinates=False
+        )
+        return {
+            _get_key(item) for section in _RESULT_SECTIONS for item in items_of(registry, context, section)
+        }
+
+    keys = list_keys(since - OVERLAP)
+    if not keys.isdisjoint(reported):
+        keys = keys.difference(reported) | list_keys(since)
+    return tuple(sorted(keys))
+
+
+def _get_key(item: Item) -> str:
+    return item.card[1] or item.short
 
 
 def items_of(registry: Registry[Session], context: ReportContext[Session], section: Section) -> list[Item]:

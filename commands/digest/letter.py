@@ -4,17 +4,18 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
-from datetime import timedelta
+from datetime import datetime, timedelta
 from typing import Final
 
-from bot.blocks import Block, Heading, Paragraph, button
+from bot.blocks import Block, Heading, Paragraph, Small, button
+from bot.daily import DAY
 from bot.news import News, linked
 from bot.reports import Item, ReportContext, Section
 from bot.text import Arg, Day, Plural, Text, Words, listing
 from bot.text.phrases import labelled, lines
-from commands.digest.commands import Audience
 from commands.digest.content import WEEK, items_of
-from storage import digests
+from commands.digest.views import format_period
+from storage import news
 from storage.session import Session
 
 FRESH: Final = timedelta(days=2)
@@ -23,28 +24,45 @@ MOST: Final = 10
 """Things below one heading. More are counted."""
 
 
+def _find_period(reader: ReportContext[Session]) -> tuple[datetime, datetime] | None:
+    """Return the period of the reader's current weekly digest: from their previous one until their own hour."""
+    box = news.mailbox(reader.tx, reader.person or 0)
+    if box is None:
+        return None
+    rhythm = box.weekly_rhythm
+    end = rhythm.get_last_by(rhythm.day(reader.at))
+    if not max(reader.since, reader.at - FRESH) < end <= reader.at:
+        return None
+    prefix = _make_key(reader.group.id, None)
+    sent = [item.thing for item in news.list_notified(reader.tx, box.person_id) if item.is_delivered]
+    ends = {datetime.fromisoformat(key.removeprefix(prefix)) for key in sent if key.startswith(prefix)}
+    start = max(ends - {end}, default=rhythm.get_last_by(rhythm.day(end) - DAY))
+    # After a change of settings the new hour may follow closely on a digest at the old one.
+    return (start, end) if end - start > FRESH else None
+
+
+def _make_key(group_id: int, end: datetime | None) -> str:
+    return f"weekly {group_id} {end.isoformat() if end else ''}"
+
+
 def this_week(reader: ReportContext[Session]) -> Iterator[News]:
-    """Coordinators have their digest instead."""
-    tx, group = reader.tx, reader.group
-    due = next(each for each in digests.of_group(tx, group.id) if each.audience == Audience.CHANNEL)
-    if reader.coordinates or not due.sent or due.told_at <= max(reader.since, reader.at - FRESH):
+    """Yield a member's weekly digest, if one is due and has news. Coordinators have their own digest instead."""
+    group, period = reader.group, None if reader.coordinates else _find_period(reader)
+    if period is None:
         return
-    context = replace(reader, since=due.told_from, until=due.due_at or reader.at + WEEK)
+    start, end = period
+    context = replace(reader, since=start, until=end + WEEK)
     sources = (feature.overview.news for feature in context.registry.features)
     told = [each for source in sources if source and source is not this_week for each in source(context)]
     decided, undecided, minutes = (
-        [each for each in told if each.section is section and each.at <= due.told_at]
+        [each for each in told if each.section is section and each.at <= end]
         for section in (Section.DECIDED, Section.UNDECIDED, Section.MINUTES)
     )
     running = items_of(context.registry, replace(context, person=None), Section.OPEN)
     standing = items_of(context.registry, context, Section.STANDING)
-    if not (
-        decided
-        or undecided
-        or minutes
-        or running
-        or any(due.told_from < item.at <= due.told_at for item in standing)
-    ):
+    # A poll that opens later must not cause a digest that had nothing to report at its time.
+    was_open = any(item.opened_at is not None and item.opened_at <= end for item in running)
+    if not (decided or undecided or minutes or was_open or any(start < item.at <= end for item in standing)):
         return
     unvoted = {item.short for item in items_of(context.registry, context, Section.OPEN)}
     blocks = (
@@ -55,6 +73,7 @@ def this_week(reader: ReportContext[Session]) -> Iterator[News]:
         ),
         *_part(Text("Meetings"), [_news(each) for each in minutes]),
         *(Paragraph(_standing(group.id, item, item.label)) for item in standing if item.label),
+        Small(format_period(start, end)),
     )
     counts: list[Words] = [
         each
@@ -67,8 +86,8 @@ def this_week(reader: ReportContext[Session]) -> Iterator[News]:
     ]
     counts += (Text("minutes of {day}", day=Day(each.at)) for each in minutes[-1:])
     yield News(
-        key=f"week {due.key} {due.told_at:%Y%m%d}",
-        at=due.told_at,
+        key=_make_key(group.id, end),
+        at=end,
         title=Text("This week"),
         subject=Text("This week: {what}", what=listing(*counts))
         if counts
@@ -94,9 +113,9 @@ def _thing(title: Arg, text: Words) -> Words:
     return lines(Text("{title}", title=title), text)
 
 
-def _news(news: News) -> Words:
-    assert news.brief is not None, "only the week has none"
-    return _thing(linked(news.title, news.group, news.short), news.brief)
+def _news(update: News) -> Words:
+    assert update.brief is not None, "only the week has none"
+    return _thing(linked(update.title, update.group, update.short), update.brief)
 
 
 def _open(group_id: int, item: Item, waits: bool) -> Words:

@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from datetime import datetime
 
 from bot.blocks import Block, Button, Buttons, Heading, Paragraph, Small, button
 from bot.moments.rhythm import Rhythm
-from bot.text import Bold, Text, Words
-from bot.text.phrases import labelled, lines
+from bot.text import At, Bold, City, Day, Text, Words
+from bot.text.delivery import MAX_NAMES
+from bot.text.phrases import first_few, labelled, lines
 from commands.digest.content import Line, Lines, Week
 
 _DECIDED, _UNDECIDED = Text("Decided"), Text("Not decided")
@@ -36,8 +39,18 @@ def weekly(week: Week, fingerprint: str) -> tuple[Block, ...]:
     return (
         Heading(Text("This week")),
         Paragraph(lines(*texts)),
+        Small(format_period(*week.period)),
         Buttons(buttons),
         _record(fingerprint),
+    )
+
+
+def format_period(start: datetime, end: datetime) -> Words:
+    """Name the period that a digest covers."""
+    return Text(
+        "Period: {start} to {end}.",
+        start=Day(start + datetime.resolution),
+        end=Day(end + datetime.resolution),
     )
 
 
@@ -56,15 +69,24 @@ def push(week: Week) -> Words:
 
 
 def digest(
-    week: Week, offer: tuple[Line, ...], rhythm: Rhythm | None, fingerprint: str, *, usual: bool
+    week: Week,
+    offer: tuple[Line, ...],
+    rhythm: Rhythm | None,
+    fingerprint: str,
+    *,
+    is_default: bool,
+    is_week: bool,
 ) -> tuple[Block, ...]:
     """For a coordinator."""
-    blocks: list[Block] = [Heading(Text("Your week in {group}", group=week.group.name))]
+    name = week.group.name
+    title = Text("Your week in {group}", group=name) if is_week else Text("Digest for {group}", group=name)
+    blocks: list[Block] = [Heading(title)]
     for label, part in ((_DECIDED, week.decided), (_UNDECIDED, week.undecided)):
         if part.shown:
             blocks.append(Paragraph(lines(Text("{label}", label=Bold(label)), *_all(part))))
-    if week.care.shown:
-        blocks += _with_buttons(week.care.shown, Text("{label}", label=Bold(Text("Needs care"))))
+    if care := (*map(Line, _all(week.without_result)), *week.care.shown):
+        more = (Line(Text("and {k} more", k=week.care.more)),) if week.care.more else ()
+        blocks += _with_buttons((*care, *more), Text("{label}", label=Bold(Text("Needs care"))))
     if week.coming.shown:
         blocks.append(
             Paragraph(lines(Text("{label}", label=Bold(Text("Next", context="week"))), *_all(week.coming)))
@@ -72,12 +94,16 @@ def digest(
     if len(blocks) == 1:
         blocks.append(Paragraph(Text("Nothing happened.")))
     blocks += _with_buttons(offer)
-    often = _often(rhythm, usual=usual)
+    often = _often(rhythm, usual=is_default)
     turnout = week.turnout()
     small = Text("{turnout} {often}", turnout=turnout, often=often) if turnout else often
     balance = button(Text("Balance"), "report balance", week.group.id)
     change = button(Text("Change digest"), "digest schedule", week.group.id)
-    return (*blocks, Small(small), Buttons((balance, change)), _record(fingerprint))
+    buttons: tuple[Button, ...] = (balance, change)
+    if week.decided.more or week.undecided.more or week.without_result.more:
+        buttons += (button(Text("All decisions"), "decision list", week.group.id),)
+    small = Text("{said} {sentence}", said=format_period(*week.period), sentence=small)
+    return (*blocks, Small(small), Buttons(buttons), _record(fingerprint))
 
 
 def _with_buttons(items: tuple[Line, ...], *above: Words) -> Iterator[Block]:
@@ -87,7 +113,7 @@ def _with_buttons(items: tuple[Line, ...], *above: Words) -> Iterator[Block]:
         texts.append(line.text)
         if line.buttons:
             yield Paragraph(lines(*texts))
-            yield Buttons(line.buttons)
+            yield Buttons(tuple(replace(each, about=each.about or line.text) for each in line.buttons))
             texts = []
     if texts:
         yield Paragraph(lines(*texts))
@@ -99,8 +125,20 @@ def _often(rhythm: Rhythm | None, *, usual: bool) -> Words:
     return Text("Weekly, Monday 9:00.") if usual else Text("It comes {rhythm}.", rhythm=rhythm.words())
 
 
-def scheduled(every: Rhythm | None) -> Words:
+def render_schedule(
+    every: Rhythm | None, zone: str, due_at: datetime | None, unreached: Sequence[str]
+) -> tuple[Block, ...]:
+    """Confirm a new schedule. `unreached` names the coordinators who take no private messages."""
     changed = Bold(Text("Changed:"))
-    if every is None:
-        return Text("{changed} no more digests.", changed=changed)
-    return Text("{changed} the digest comes {rhythm}.", changed=changed, rhythm=every.words())
+    if every is None or due_at is None:
+        return (Paragraph(Text("{changed} no more digests.", changed=changed)),)
+    texts = [
+        Text("{changed} the digest comes {rhythm}.", changed=changed, rhythm=every.words()),
+        Text("Time zone: {zone}. Next digest: {at}.", zone=City(every.parts.zone or zone), at=At(due_at)),
+    ]
+    if unreached:
+        names = first_few(unreached, MAX_NAMES)
+        texts.append(
+            Text("It will not reach {names}, because I cannot send them private messages.", names=names)
+        )
+    return (Paragraph(lines(*texts)),)

@@ -13,7 +13,7 @@ from bot.text import Text
 from commands.election import names, results, views
 from commands.election.commands import Follow, Step
 from commands.poll.api import asking
-from storage import news, record
+from storage import notifications, record
 from storage.groups import groups, seats
 from storage.polls import elections
 from storage.polls.elections import Candidate, Election, Stage
@@ -73,7 +73,7 @@ def follow(call: Call[Session], command: Follow) -> Reply:
         case Step.ASK:
             elections.change(tx, follower, stage=Stage.ASKED.value)
             record.note(call, "election.asked", poll, about)
-            news.note_participants(tx, poll.group_id, [follower.participant], call.at)
+            notifications.wake_participants(tx, poll.group_id, [follower.participant], call.at)
             return Reply.of(Text("{name} is asked. Nothing changes until then.", name=follower.name))
         case Step.LEAVE:
             elections.change(tx, leaver, has_place=False)
@@ -83,7 +83,7 @@ def follow(call: Call[Session], command: Follow) -> Reply:
         case Step.DECLINE:
             elections.change(tx, follower, stage=Stage.DECLINED.value)
             record.note(call, "election.declined", poll, about)
-            news.note_coordinators(call.tx, call.group.id, call.at)
+            notifications.wake_coordinators(call.tx, call.group.id, call.at)
             return Reply.of(Text("Thank you. You do not take this place."))
         case Step.ACCEPT:
             results.must_have_room(call, election, [follower.participant])
@@ -103,7 +103,7 @@ def members_changed(call: Call[Session], event: MemberLeft | MembersChanged | Me
             if poll.ended_at is None:
                 asking.refresh_card(call.tx, poll)
             elif _vacancy(call.tx, election):
-                news.note_coordinators(call.tx, call.group.id, call.at)
+                notifications.wake_coordinators(call.tx, call.group.id, call.at)
 
 
 def needs(call: Call[Session]) -> Iterable[Need]:

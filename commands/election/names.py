@@ -21,7 +21,7 @@ from bot.text import At, Text, verbatim
 from commands.election import views
 from commands.election.commands import Again, Elect, Stand, Withdraw
 from commands.poll.api import asking
-from storage import news, record
+from storage import notifications, record
 from storage.db.normalize import likeness
 from storage.groups import groups, seats, terms
 from storage.polls import consequences, elections, polls
@@ -112,7 +112,7 @@ def _begin(call: Call[Session], election: Election, question: str, closes: datet
     if election.per_organisation:
         facts["per_organisation"] = election.per_organisation
     record.note(call, "election.called", poll, facts)
-    news.note_all(tx, news.Notice(seats.by_mail(tx, group.id), closes), call.at)
+    notifications.wake_email_members(tx, group.id, call.at)
     return views.posted(poll, election, ending(tx, election, result_at))
 
 

@@ -13,7 +13,7 @@ from bot.text import Text
 from bot.text.writer import PlainMarkup, write
 from commands.election import names, views
 from commands.poll.api import asking
-from storage import news, notices, record
+from storage import notices, notifications, record
 from storage.db.normalize import likeness
 from storage.groups import places, seats, terms
 from storage.groups.seats import MemberSeat
@@ -156,7 +156,7 @@ def give_place(
     if seat.role.rank <= election.gives.rank:
         terms.give(tx, seat, new, call.at, is_elected=True)
         seats.change(tx, seat.id, answered_at=call.at)  # Their inbox tells of the role.
-        news.note(tx, seat.person_id, call.at)
+        notifications.wake(tx, seat.person_id, call.at)
 
 
 def _end_term(

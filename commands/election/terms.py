@@ -21,7 +21,7 @@ from bot.text.seat_words import terms_ended
 from commands.election import views
 from commands.election.commands import Release, TermsEnd
 from commands.election.names import last_poll
-from storage import news, notices, record
+from storage import notices, notifications, record
 from storage.groups import groups, page, people, places, seats, terms
 from storage.groups.terms import Position
 from storage.polls import elections
@@ -78,7 +78,7 @@ def end(call: Call[Session], command: TermsEnd) -> Reply:
     tx, group = call.tx, command.terms_of
     if group.stage is not Stage.CLOSED and terms.over(tx, group.id, call.at):
         page.refresh(tx, group.id)
-        news.note_coordinators(tx, group.id, call.at)
+        notifications.wake_coordinators(tx, group.id, call.at)
     return Reply(())
 
 

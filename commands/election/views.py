@@ -137,7 +137,9 @@ def can_stand(poll: PollBase, elsewhere: str) -> Need:
     until = of_group(elsewhere, Text("Stand by {closes}.", closes=At(poll.closes_at)))
     listed = Entry(poll.short, verbatim(poll.question), until, poll.closes_at, buttons=(stand_button(poll),))
     buttons = stand_button(poll), details_button(poll)
-    return Need(of_group(elsewhere, text), buttons, due=poll.closes_at, page=listed)
+    return Need(
+        of_group(elsewhere, text), buttons, due=poll.closes_at, at_once=False, has_card=True, page=listed
+    )
 
 
 # Later

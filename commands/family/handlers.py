@@ -22,7 +22,7 @@ from bot.text import Day, Text, Words
 from bot.text.phrases import of_group
 from commands.family import views
 from commands.family.commands import Agree, End, Extend, Follow, Join, Show
-from storage import family, news, outbox, record
+from storage import family, notifications, outbox, record
 from storage.family import Link, LinkBase, LinkState
 from storage.groups import groups, page, people, seats
 from storage.session import Session
@@ -186,7 +186,7 @@ def _save(call: Call[Session], new: LinkBase, entry: str) -> Link:
 
 def _tell(call: Call[Session], group_id: int) -> None:
     for seat in seats.coordinators(call.tx, group_id):
-        news.note_for_next(call.tx, seat.person_id, call.at)
+        notifications.wake(call.tx, seat.person_id, call.at)
 
 
 def follow(call: Call[Session], command: Follow) -> Reply:

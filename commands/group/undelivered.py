@@ -45,7 +45,7 @@ def away(call: Call[Session]) -> Iterable[Need]:
     for outage in outages.of_coordinator(call.tx, call.person.id):
         silent = Bold(Text("{platform} does not answer.", platform=outage.platform))
         text = Text("{problem} What I post there comes later.", problem=silent)
-        yield Need(text, trouble=True, page=None)
+        yield Need(text, trouble=True, at_once=False, page=None)
 
 
 def resend(call: Call[Session], command: Resend) -> Reply:

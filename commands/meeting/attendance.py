@@ -18,7 +18,7 @@ from commands.meeting.commands import Answer, Come, Speak
 from commands.meeting.names import is_caller, must_be_names
 from commands.meeting.notes import must_be_open
 from commands.meeting.running import leads
-from storage import meetings, record
+from storage import meetings, notifications, record
 from storage.db.normalize import folded
 from storage.groups import people, seats
 from storage.meetings import Meeting, Presence
@@ -53,6 +53,7 @@ def _answer_for(call: Call[Session], meeting: Meeting, answer: Answer, who: Name
     tx, (number, name) = call.tx, who_is_meant(call, meeting, who)
     if meeting.state == meetings.PLANNED:
         meetings.answer(tx, meeting, number, answer.value, None)
+        notifications.wake_participants(tx, meeting.group_id, [number], call.at)
         return Reply(views.answered(meeting, answer, name))
     if answer is Answer.CAN:
         raise Refusal(Text("It has begun. Say that you are there."), buttons=views.say_here(meeting))

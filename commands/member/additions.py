@@ -21,7 +21,7 @@ from commands.member.changes import WantedSeat
 from commands.member.commands import STAKEHOLDER, Add
 from commands.member.doors import same_names
 from commands.member.views import members as views
-from storage import news
+from storage import notifications
 from storage.groups import groups, people, seats, terms
 from storage.groups.seats import MemberSeat
 from storage.groups.terms import Position
@@ -202,7 +202,7 @@ def give_seat(
     elif person_id is None:
         person_id = people.add_expected(tx, who.name, call.at)
     if who.account is not None:
-        news.note(tx, person_id, call.at)
+        notifications.wake(tx, person_id, call.at)
     return changes.add_seat(call, person_id, who.name, wish, before, via=via)
 
 

@@ -14,7 +14,7 @@ from bot.text import Bold, Text
 from commands.member.changes import add_entry
 from commands.member.commands import Alternate, AlternateChange
 from commands.member.lookup import seat_of
-from storage import news
+from storage import notifications
 from storage.groups import alternates, people
 from storage.groups.seats import MemberSeat
 from storage.session import Session
@@ -57,7 +57,7 @@ def _ask(call: Call[Session], mine: MemberSeat, other: MemberSeat) -> Reply:
         alternates.end(tx, earlier, call.at)
     alternates.ask(tx, mine.id, other.id, call.at)
     add_entry(call, "member.alternate_asked", mine.number, {"alternate": other.number})
-    news.note(tx, other.person_id, call.at)
+    notifications.wake(tx, other.person_id, call.at)
     return Reply.of(Text("{name} is asked to be your substitute.", name=other.name))
 
 

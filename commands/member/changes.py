@@ -11,7 +11,7 @@ from bot.frozen import frozen
 from bot.people import Arrival, Invitation, Role, Stage
 from bot.record.chain import Canonical
 from commands.member.commands import Gone
-from storage import delegations, news, outbox
+from storage import delegations, notifications, outbox
 from storage.groups import links, places, seats, terms
 from storage.groups.groups import Stakeholder
 from storage.groups.seats import MemberSeat
@@ -134,7 +134,10 @@ def reassign(call: Call[Session], seat: MemberSeat, person_id: int) -> None:
         about_people.must_keep_vote(tx, seat)
     delegations.revoke(tx, seat.person_id, call.at)
     secret_ballots.set_final(tx, seat.group_id, seat.id)
+    if not links.accounts(tx, seat.person_id):  # A listed name's placeholder is about to be deleted.
+        notifications.delete_all(tx, seat.person_id)
     seats.reassign(tx, seat, person_id)
+    notifications.wake(tx, person_id, call.at)
     if links.accounts(tx, seat.person_id) and not personal_data.parts(tx, seat.person_id):
         erase(tx, seat.person_id, {}, (), call.at, call.key())
 
@@ -184,7 +187,7 @@ def give_role(call: Call[Session], seat: MemberSeat, wanted: Position) -> None:
     new: dict[str, Any] = {} if wanted.votes else {"stakeholder_id": None, "asked_role": "", "asked_id": None}
     if seat.person_id != call.person.id:
         new["answered_at"] = call.at
-        news.note(call.tx, seat.person_id, call.at)
+        notifications.wake(call.tx, seat.person_id, call.at)
     if new:
         seats.change(call.tx, seat.id, **new)
     terms.give(call.tx, seat, wanted, call.at)

@@ -26,7 +26,7 @@ from commands.member.commands import Admit, Confirm
 from commands.member.lookup import address_of, seat_of
 from commands.member.views import doors as views
 from commands.member.views import members as member_views
-from storage import news
+from storage import notifications
 from storage.groups import groups, links, people, places, seats, terms
 from storage.groups.groups import Membership
 from storage.groups.seats import MemberSeat
@@ -124,7 +124,7 @@ def confirm(call: Call[Session], command: Confirm) -> Reply:
         places.must_have_room(call.tx, call.group.id, call.at + terms.SOON, [(seat, seat.asked_id)])
     changes.answer(call, seat, agreed=not command.decline)
     call.emit(MembersChanged((seat.number,)))
-    news.note(call.tx, seat.person_id, call.at)
+    notifications.wake(call.tx, seat.person_id, call.at)
     return member_views.answered(seats.seat(call.tx, seat.id) or seat)
 
 
@@ -133,7 +133,7 @@ def _let_in(call: Call[Session], seat: MemberSeat) -> Reply:
     changes.confirm(call, seat, Arrival.LET_IN)
     call.emit(MembersChanged((seat.number,)))
     joining.let_in(call, links.accounts(call.tx, seat.person_id))
-    news.note(call.tx, seat.person_id, call.at, urgent=True)  # They wait.
+    notifications.wake(call.tx, seat.person_id, call.at, urgent=True)  # They wait.
     return views.let_in(seat)
 
 
@@ -145,7 +145,7 @@ def _must_have_room(call: Call[Session], coming: Iterable[MemberSeat]) -> None:
 
 def _decline(call: Call[Session], seat: MemberSeat) -> Reply:
     changes.end(call, seat)
-    news.note(call.tx, seat.person_id, call.at)
+    notifications.wake(call.tx, seat.person_id, call.at)
     return views.not_let_in(seat.name)
 
 
@@ -162,7 +162,7 @@ def _give_seat(call: Call[Session], seat: MemberSeat) -> Reply:
     call.emit(MemberLeft(seat.number))
     call.emit(MembersChanged((listed.number,)))
     joining.let_in(call, links.accounts(call.tx, seat.person_id))
-    news.note(call.tx, seat.person_id, call.at)
+    notifications.wake(call.tx, seat.person_id, call.at)
     return views.let_in(listed)
 
 
@@ -193,7 +193,7 @@ def admit(call: Call[Session], command: Admit) -> Reply:
     _must_have_room(call, coming)
     for seat in coming:
         changes.confirm(call, seat, Arrival.JOINED)
-        news.note(call.tx, seat.person_id, call.at)
+        notifications.wake(call.tx, seat.person_id, call.at)
     groups.change(call.tx, call.group.id, crowd_until=call.at + DAY)
     call.emit(MembersChanged(tuple(seat.number for seat in coming)))
     for seat in coming:

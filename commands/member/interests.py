@@ -22,7 +22,7 @@ from bot.refusals import Refusal, WindowNeeded, malformed
 from bot.text import Bold, Code, Text, verbatim
 from bot.text.phrases import of_group
 from commands.member.commands import Declare
-from storage import news, outbox
+from storage import notifications, outbox
 from storage.groups import interests, own_texts
 from storage.polls import alternates
 from storage.polls.polls import Poll
@@ -126,7 +126,7 @@ def _save(call: Call[Session], text: str, poll: Poll | None) -> Reply:
         return Reply((saved, Paragraph(Text("Members can read it in {poll}.", poll=Code(about)))))
     if before is None:
         assert call.person.id is not None
-        news.note(tx, call.person.id, call.at)
+        notifications.wake(tx, call.person.id, call.at)
     return Reply((saved, Paragraph(Text("Somebody else has to decide about {poll}.", poll=Code(about)))))
 
 
@@ -159,4 +159,9 @@ def needs(call: Call[Session]) -> Iterable[Need]:
         )
         hand_over = button(Text("Hand over"), "poll handover", poll.group_id, poll=poll.key)
         elsewhere = poll.group if poll.group_id != here else ""
-        yield Need(of_group(elsewhere, text), (replace(hand_over, style=Style.PRIMARY),), page=poll.short)
+        yield Need(
+            of_group(elsewhere, text),
+            (replace(hand_over, style=Style.PRIMARY),),
+            key=f"{poll.key} interest",
+            page=poll.short,
+        )

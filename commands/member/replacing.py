@@ -17,7 +17,7 @@ from bot.text.writer import PlainMarkup, write
 from commands.member.commands import Replace
 from commands.member.lookup import seat_of
 from commands.poll.api import asking
-from storage import news, notices, record
+from storage import notices, notifications, record
 from storage.groups import seats, terms
 from storage.groups.seats import MemberSeat
 from storage.groups.terms import Position
@@ -59,7 +59,7 @@ def ask(call: Call[Session], seat: MemberSeat, follower: MemberSeat) -> Reply:
         people=(follower.number, seat.number),
         needs_half=rolls.voters(tx, group.id).total() <= LARGE,
     )
-    news.note(tx, seat.person_id, call.at, urgent=True)
+    notifications.wake(tx, seat.person_id, call.at, urgent=True)
     decide = Text(
         "Members decide who coordinates. They vote until {closes}. Nothing changes before.",
         closes=At(poll.closes_at),

@@ -137,7 +137,7 @@ def to_answer(text: WaitingText, first: Objection) -> Need:
         (_answer(first, Text("Answer")), read),
         due=text.closes_at,
         names=True,
-        key=text.poll_key,
+        key=f"{text.poll_key} comments",
         page=f"P-{text.number}",
     )
 

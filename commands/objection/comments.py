@@ -23,8 +23,7 @@ from commands.objection import guards, offered
 from commands.objection.commands import ORGANISATION, Answer, Hide, Kind, List, State
 from commands.objection.parts import which_part
 from commands.poll.api import voting
-from storage import news, notices, outbox, record
-from storage.news import Notice
+from storage import news, notices, notifications, outbox, record
 from storage.polls import comments, objections, polls
 from storage.polls.objections import Objection
 from storage.polls.polls import Poll
@@ -160,7 +159,7 @@ def answer(call: Call[Session], command: Answer) -> Reply:
     if poll.together and not comments.waiting(tx, poll.id):
         readers = comments.held_back_from(tx, poll.id)
         comments.release(tx, poll.id)
-    news.note_all(tx, Notice([each for each in readers if each != call.person.id]), call.at)
+    notifications.wake_all(tx, (each for each in readers if each != call.person.id), call.at)
     outbox.refresh_cards(tx, "poll card", poll.key)
     left = comments.heard(tx, poll.id).waiting
     return Reply(views.answered(poll, command.text, answered, left, waiting[0] if waiting else None))

@@ -13,7 +13,7 @@ from bot.text import Text
 from commands.objection import comments, guards
 from commands.objection.commands import TEXT, Confirm, Kind, State
 from commands.poll.api.voting import CommentMailed, guests
-from storage import news, outbox, record
+from storage import notifications, outbox, record
 from storage.db import numbers
 from storage.polls import objections
 from storage.session import Session
@@ -49,7 +49,7 @@ def add(call: Call[Session], event: CommentMailed) -> None:
             heard_at=event.post, unconfirmed=True, was_asked_for=poll.asks_everybody,
         )  # fmt: skip
     outbox.refresh_cards(tx, "poll card", poll.key)
-    news.note_participants(tx, poll.group_id, {poll.opener}, call.at, due=poll.closes_at)
+    notifications.wake_participants(tx, poll.group_id, {poll.opener}, call.at)
 
 
 def confirm(call: Call[Session], command: Confirm) -> Reply:

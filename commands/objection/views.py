@@ -205,7 +205,13 @@ def several_to_answer(whole: Poll, number: int) -> Need:
     """Objections to parts of one text are one thing."""
     text = Plural("{n} objection waits for an answer:", "{n} objections wait for an answer:", n=number)
     show = poll_button(whole, Text("Show objections"), "poll show", part="objections")
-    return Need(labelled(text, whole.question), (show,), due=whole.closes_at, page=whole.short)
+    return Need(
+        labelled(text, whole.question),
+        (show,),
+        due=whole.closes_at,
+        key=f"{whole.key} objections",
+        page=whole.short,
+    )
 
 
 def to_answer(objection: Objection) -> Need:

@@ -16,7 +16,7 @@ from bot.text.writer import PlainMarkup, write
 from commands.objection import guards, nameless, views
 from commands.objection.commands import LIVE, Choose, Kind, Resolution, Use
 from commands.poll.api import asking, results, voting
-from storage import news, outbox, record
+from storage import notifications, outbox, record
 from storage.polls import consequences, objections, polls
 from storage.polls.objections import Objection
 from storage.polls.polls import Poll
@@ -125,7 +125,7 @@ def _answer(call: Call[Session], objection: Objection, text: Words, resolution: 
     objections.answer(call.tx, objection.id, resolution, call.seat.number, seq)
     outbox.refresh_cards(call.tx, "poll card", objection.poll_key)
     author = {nameless.author(call, objection)}
-    news.note_participants(call.tx, objection.group_id, author, call.at, due=objection.closes_at)
+    notifications.wake_participants(call.tx, objection.group_id, author, call.at)
 
 
 def use(call: Call[Session], command: Use) -> Reply:

@@ -9,11 +9,12 @@ from bot.commands import Choice, Command, Line, Menu, Record, Right, Scope, Synt
 from bot.daily import Frequency
 from bot.people import Group
 from bot.text import Text, verbatim
-from storage import news
-from storage.news import Mailbox, Notice
+from storage import news, notifications
+from storage.news import Mailbox
+from storage.notifications import WakeBatch
 
-MAILBOX, CHANNELS, NOTICE = "mailbox", "channels", "notice"
-"""What timers find: a person's messages, a group whose channels name people, and news for several people."""
+MAILBOX, CHANNELS, BATCH = "mailbox", "channels", "batch"
+"""What timers find: a person's messages, a group whose channels name people, and people to wake."""
 
 
 class Me(Command):
@@ -160,13 +161,13 @@ class OfMailbox(Command):
     person: Annotated[Mailbox, Record(MAILBOX, about=Text("who"))]
 
 
-class Tell(OfMailbox):
-    path = news.TELL
+class PlanUrgently(OfMailbox):
+    path = notifications.PLAN_URGENTLY
     about = Text("Somebody has news")
 
 
-class TellPlanned(OfMailbox):
-    path = news.PLANNED
+class Plan(OfMailbox):
+    path = notifications.PLAN
     about = Text("Somebody hears again of what is due")
 
 
@@ -175,12 +176,12 @@ class Refused(OfMailbox):
     about = Text("A private message was refused")
 
 
-class TellSeveral(Command):
-    path = news.SEVERAL
+class WakeMany(Command):
+    path = notifications.WAKE_BATCH
     about = Text("Several people have news")
     right = Right.CLOCK
     scope = Scope.NONE
-    notice: Annotated[Notice, Record(NOTICE, about=Text("who, and of what"))]
+    batch: Annotated[WakeBatch, Record(BATCH, about=Text("who, and of what"))]
 
 
 class CheckNamed(Command):

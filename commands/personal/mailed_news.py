@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
-from datetime import datetime, timedelta
-from typing import Final
+from datetime import datetime
 
 from bot.blocks import Block, Buttons, Divider, Heading, Paragraph, Style, button
 from bot.boundary import View
 from bot.commands import Need
 from bot.feature import Registry
 from bot.news import News, linked
+from bot.notifications import NEW_WINDOW
 from bot.parse.spec import GROUP
 from bot.people import Stage
 from bot.reports import ReportContext
@@ -21,11 +21,6 @@ from bot.text.plain import pressable
 from storage.groups import groups, people, seats
 from storage.news import Mailbox
 from storage.session import Session
-
-FRESH: Final = timedelta(days=8)
-"""What is older is no news. Some people read once a week."""
-MOST: Final = 20
-"""Things in one e-mail. More are counted."""
 
 
 def of_person(registry: Registry[Session], tx: Session, box: Mailbox, at: datetime) -> list[News]:
@@ -39,7 +34,7 @@ def of_person(registry: Registry[Session], tx: Session, box: Mailbox, at: dateti
             continue
         context = ReportContext(
             registry=registry, tx=tx, at=at, group=people.group_of(tx, mine.id), person=box.person_id,
-            since=max(at - FRESH, seat.since), until=at, coordinates=seat.coordinates,
+            since=max(at - NEW_WINDOW, seat.since), until=at, coordinates=seat.coordinates,
         )  # fmt: skip
         found += (
             each for one in registry.features if one.overview.news for each in one.overview.news(context)
@@ -85,12 +80,10 @@ def added_to(
 
 def _blocks(tx: Session, told: Sequence[News], *, names_group: bool, links: bool) -> Iterator[Block]:
     """Without `links` the one button of the e-mail leads where the title would."""
-    for each in told[:MOST]:
+    for each in told:
         title = Text("{title}", title=linked(each.title, each.group, each.short)) if links else each.title
         yield Heading(of_group(people.group_of(tx, each.group).name if names_group else "", title))
         yield from each.blocks
-    if more := len(told[MOST:]):
-        yield Paragraph(and_more(more))
 
 
 def _subject(told: Sequence[News]) -> Words:

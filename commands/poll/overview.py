@@ -48,7 +48,7 @@ def _ended(context: ReportContext[Session], section: Section) -> Iterable[Item]:
         outcome = outcome_of(context.tx, row)
         urgent = context.coordinates and poll.state == State.CLOSED and _had_too_few(outcome)
         is_answered = outcome.adopted is not None
-        if section is (Section.DECIDED if is_answered else Section.COMING if urgent else Section.UNDECIDED):
+        if section is (Section.DECIDED if is_answered else Section.UNDECIDED):
             text = outcome.full if context.coordinates else outcome.brief
             at = row.decision.decided_at if row.decision else poll.ended_at or poll.closes_at
             yield Item(
@@ -84,6 +84,7 @@ def to_vote_on(context: ReportContext[Session]) -> Iterable[Item]:
                 card=(CARD, poll.key),
                 about=about,
                 short=poll.short,
+                opened_at=poll.opens_at,
             )
 
 
@@ -159,13 +160,12 @@ def _counted_as(outcome: Outcome) -> Result | None:
 
 
 def coming(context: ReportContext[Session]) -> Iterable[Item]:
-    """Polls that open; and to coordinators, what had too few votes, and stakeholder groups that are silent."""
+    """Polls that open; and to coordinators, stakeholder groups that are silent."""
     for poll in reversed(polls.listed(context.tx, context.group.id, State.SCHEDULED.value, None, MOST)):
         if poll.opens_at <= context.until and not poll.is_check_in:
             text = Text("Opens {opens}.", opens=When(poll.opens_at))
             yield Item(poll.opens_at, text, title=poll.question)
     if context.coordinates:
-        yield from _ended(context, Section.COMING)
         yield from silent_groups(context)
 
 

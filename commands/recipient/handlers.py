@@ -14,7 +14,7 @@ from bot.refusals import Unchanged, not_found
 from bot.text import Text, Words
 from bot.text.phrases import of_group
 from commands.recipient.commands import List, Resume
-from storage import news, recipients, record, webhooks
+from storage import notifications, recipients, record, webhooks
 from storage.groups import groups, people
 from storage.recipients import Recipient, RecipientKind
 from storage.session import Session
@@ -111,7 +111,7 @@ def resume(call: Call[Session], command: Resume) -> Reply:
 def notify_coordinators(call: Call[Session], event: Event) -> None:
     """Notify the coordinators if a departure has left a recipient paused."""
     if recipients.list_paused(call.tx, call.group, call.at):
-        news.note_coordinators(call.tx, call.group.id, call.at, urgent=True)
+        notifications.wake_coordinators(call.tx, call.group.id, call.at, urgent=True)
 
 
 def list_inbox_items(call: Call[Session]) -> Iterator[Need]:

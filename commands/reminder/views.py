@@ -3,20 +3,24 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Sequence
+from dataclasses import replace
 from datetime import datetime, timedelta
 
 from bot.blocks import Block, Button, Buttons, Heading, Paragraph, Small, State, button
 from bot.commands import Need
 from bot.moments.rhythm import Rhythm
 from bot.offers import undo
-from bot.text import At, Text, When, Words
-from bot.text.phrases import and_more, labelled
+from bot.text import At, Text, When, Words, verbatim
+from bot.text.phrases import labelled
 from storage.reminders import Reminder
 
 MOST = 8
 """Reminders in one message: Discord shows 40 parts."""
 LATE = timedelta(hours=1)
 """From here on a message says when it was due."""
+UNREACHABLE = Paragraph(
+    Text("I cannot send you private messages at present. If that fails, look in your inbox.")
+)
 
 
 def _button(reminder: Reminder, label: Words, path: str) -> Button:
@@ -29,7 +33,8 @@ def _edit(reminder: Reminder) -> Button:
 
 def _buttons(reminder: Reminder) -> Buttons:
     done = _button(reminder, Text("Mark as done"), "reminder done")
-    return Buttons((done, _button(reminder, Text("Later"), "reminder snooze")))
+    later = _button(reminder, Text("Later"), "reminder snooze")
+    return Buttons(tuple(replace(each, about=verbatim(reminder.text)) for each in (done, later)))
 
 
 def _when(reminder: Reminder) -> Words:
@@ -60,14 +65,12 @@ def ended(word: Words, reminder: Reminder) -> tuple[Block, ...]:
 def due_now(reminders: Sequence[Reminder], at: datetime) -> tuple[Block, ...]:
     """All that are due, in one message."""
     blocks: list[Block] = []
-    for reminder in reminders[:MOST]:
+    for reminder in reminders:
         blocks.append(State(Text("Reminder:"), Text("{text}", text=reminder.text)))
         if reminder.told_at is not None and at - reminder.told_at > LATE:
             blocks.append(Small(Text("It was due {due}.", due=At(reminder.told_at))))
         if not reminder.for_group:  # A line for everybody is nobody's task.
             blocks.append(_buttons(reminder))
-    if len(reminders) > MOST:
-        blocks.append(Paragraph(and_more(len(reminders) - MOST)))
     return tuple(blocks)
 
 

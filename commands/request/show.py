@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from dataclasses import replace
+from datetime import timedelta
 from itertools import islice
 
 from bot.blocks import Block, Button, Paragraph, button
@@ -11,6 +12,7 @@ from bot.boundary import Reader, Reply, View
 from bot.commands import Need
 from bot.feature import Call, MessageContext
 from bot.news import News
+from bot.notifications import MAX_PLANNED, NEW_WINDOW
 from bot.offers import next_page
 from bot.parse.spec import spec_of
 from bot.reports import Item, ReportContext, Section
@@ -20,7 +22,7 @@ from bot.text.phrases import lines, of_group
 from commands.request import views
 from commands.request.commands import Ask, List, Show
 from commands.request.lookup import read, reading
-from commands.request.rules import NEAR, WEEK, Kind
+from commands.request.rules import NEAR, Kind
 from storage import requests
 from storage.groups import groups, people, seats
 from storage.requests import OwnRequest, Request, Status
@@ -104,16 +106,23 @@ def needs(call: Call[Session]) -> Iterable[Need]:
     tx, person_id = call.tx, call.person.id or 0
     every = (
         *requests.for_person(tx, person_id, True),
-        *requests.for_person(tx, person_id, False, call.at - NEAR),
+        *requests.for_person(tx, person_id, False, call.at - _get_new_window(call)),
     )
-    return islice(filter(None, (_need(call, request) for request in every)), MOST_NEEDS)
+    return islice(
+        filter(None, (_need(call, request) for request in every)),
+        MAX_PLANNED if call.is_planning else MOST_NEEDS,
+    )
+
+
+def _get_new_window(call: Call[Session]) -> timedelta:
+    return NEW_WINDOW if call.is_planning else NEAR
 
 
 def _need(call: Call[Session], request: OwnRequest) -> Need | None:
     tx, at, state, group_id = call.tx, call.at, request.state, request.group_id
-    is_recent, asks = request.changed_at > at - NEAR, request.asker_id == group_id
+    is_recent, asks = request.changed_at > at - _get_new_window(call), request.asker_id == group_id
     # Who has no chat sees no card.
-    is_offered = state == Status.OFFERED and request.changed_at > at - WEEK
+    is_offered = state == Status.OFFERED and request.changed_at > at - NEW_WINDOW
     is_offered = is_offered and bool(people.is_by_mail(tx, call.person.id or 0))
     presses = state in (Status.WAITING, Status.DISPUTED) or request.due_at <= at + NEAR
     owes = request.owes_answer and request.holder_id == group_id and state != Status.CONSIDERED and presses
@@ -145,7 +154,11 @@ def _need(call: Call[Session], request: OwnRequest) -> Need | None:
     # On a page its title stands above. Who has to answer reads the whole text all the same.
     below = text if owes or is_offered else lines(views.step_line(seen, last), views.status(seen))
     listed = replace(views.entry(seen), text=of_group(elsewhere, below))
-    return Need(of_group(elsewhere, text), shown, due=due, names=names, key=key, page=listed)
+    if request.is_unknown and call.is_planning:
+        due = None  # A stranger's deadline must not hurry anybody.
+    return Need(
+        of_group(elsewhere, text), shown, due=due, names=names, has_card=is_offered, key=key, page=listed
+    )
 
 
 def answers(context: ReportContext[Session]) -> Iterable[News]:

@@ -13,7 +13,7 @@ from bot.feature import Call
 from bot.record import chain
 from bot.record.chain import Canonical
 from commands.request.rules import Kind, next_reminder
-from storage import family, news, outbox, record, requests
+from storage import family, news, notifications, outbox, record, requests
 from storage.db.numbers import next_number
 from storage.groups import groups, page, people, seats
 from storage.requests import Request, Side, SideBase, Status, Step
@@ -46,7 +46,7 @@ def offer(call: Call[Session], request: Request) -> None:
     for group_id in (request.asker_id, *others):
         for home in groups.homes(tx, group_id):
             outbox.post_card(tx, OFFER, request.key, home, call.at)
-        news.note_all(tx, news.Notice(people.by_mail(tx, group_id), request.due_at), call.at)
+        notifications.wake_email_members(tx, group_id, call.at)
 
 
 def take(
@@ -81,7 +81,7 @@ def take(
         if not ((is_own and call.seat_or_none and not is_within) or leaves or only_looks):
             _tell(call, now, side)
     if kind is Kind.ANSWERED and group_id != request.asker_id:
-        news.note_by_mail(tx, request.asker_id, call.at)
+        notifications.wake_email_members(tx, request.asker_id, call.at)
         for home in groups.homes(tx, request.asker_id):
             outbox.post_card(tx, ANSWER, f"{request.key}/{step_id}", home, call.at)
     return _follow_up(call, now)
@@ -102,12 +102,7 @@ def _persons(tx: Session, request: Request, group_id: int) -> list[int]:
 
 
 def _tell(call: Call[Session], request: Request, side: Side) -> None:
-    """Strangers cannot hurry anybody: what they ask waits for the next daily message."""
-    for person_id in _persons(call.tx, request, side.group_id):
-        if side.is_unknown:
-            news.note_for_next(call.tx, person_id, call.at)
-        else:
-            news.note(call.tx, person_id, call.at, due=request.due_at if request.due_at > call.at else None)
+    notifications.wake_all(call.tx, _persons(call.tx, request, side.group_id), call.at)
 
 
 def _follow_up(call: Call[Session], request: Request) -> Request:
@@ -129,7 +124,7 @@ def remind(call: Call[Session], request: Request) -> None:
         if not side.is_closed and (side.group_id == request.holder_id or request.is_late(call.at)):
             page.refresh(call.tx, side.group_id)
             for person_id in _persons(call.tx, request, side.group_id):
-                news.note_for_next(call.tx, person_id, call.at)
+                notifications.wake(call.tx, person_id, call.at)
     _follow_up(call, request)
 
 

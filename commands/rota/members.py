@@ -15,7 +15,7 @@ from commands.rota.commands import Leave, Override
 from commands.rota.planning import cancel_timers, fix_holders, takes_part, tell_coordinators, update_turns
 from commands.rota.rules.asking import DAY, without_answer
 from commands.rota.rules.reading import FACILITATOR
-from storage import news, notices, outbox, record
+from storage import news, notices, notifications, outbox, record
 from storage.groups import groups, seats
 from storage.rotas import pools, rotas, turns
 from storage.rotas.pools import Member
@@ -84,7 +84,7 @@ def override(call: Call[Session], command: Override) -> Reply:
         cancel_timers(call, turn)
         outbox.cancel_timers(tx, "rota finish", turn.key)
         turns.change(tx, turn.id, at, state=State.SKIPPED, deputy=0)
-    news.note_participants(tx, turn.group_id, {*was, now} - {call.seat.number}, at, due=turn.starts_at)
+    notifications.wake_participants(tx, turn.group_id, {*was, now} - {call.seat.number}, at)
     if turn.state == State.RUNNING:
         update_roles(call, turn.group_id)
     update_turns(call, turn.rota_id)

@@ -46,18 +46,25 @@ def _need(call: Call[Session], turn: Turn, own: MemberSeat) -> Need | None:
         return views.need_somebody(turn)
     if place is None:
         return None
-    lately = at - place.since < DAY
+    shown_until = place.since + DAY
     if place.state in (HolderState.TAKEN, HolderState.OVERRIDDEN):
-        return views.need_nothing(turn) if lately and turn.holders else None
+        return (
+            replace(views.need_nothing(turn), expires=shown_until)
+            if at < shown_until and turn.holders
+            else None
+        )
     if not place.has_it:
         return None
     if turn.state == State.RUNNING:
-        return views.need_begun(turn) if at - max(turn.starts_at, place.since) < DAY else None
+        # After downtime a turn begins late.
+        shown_until = max(turn.starts_at, turn.changed_at, place.since) + DAY
+        return replace(views.need_begun(turn), expires=shown_until) if at < shown_until else None
     if place.state == HolderState.ASKED:
-        return views.need_answer(turn)
-    is_swapped = lately and turn.former is not None and turn.former.state == HolderState.SWAPPED
-    is_soon = at >= day_before(turn.starts_at, 1, turn.zone)
-    return views.need_ready(turn) if is_swapped or is_soon else None
+        return replace(views.need_answer(turn), has_reminder=True)
+    is_swapped = turn.former is not None and turn.former.state == HolderState.SWAPPED
+    is_shown = (is_swapped and at < shown_until) or at >= day_before(turn.starts_at, 1, turn.zone)
+    ready = replace(views.need_ready(turn), at_once=is_swapped, has_reminder=True)
+    return ready if is_shown or call.is_planning else None
 
 
 def now(context: ReportContext[Session]) -> Iterable[Item]:

@@ -16,10 +16,9 @@ from bot.record import chain
 from bot.record.chain import Canonical
 from commands.rota.rules.asking import ASKED, DAY, backup_asked, without_answer
 from commands.rota.rules.order import Assignment, FutureTurn, PastTurn, Share, Terms, plan
-from storage import news, outbox, record
+from storage import notifications, outbox, record
 from storage.db import numbers
-from storage.groups import people, seats
-from storage.news import Notice
+from storage.groups import people
 from storage.rotas import pools, rotas, turns
 from storage.rotas.pools import Member, Participant
 from storage.rotas.rotas import Rota
@@ -42,7 +41,11 @@ class RotationState:
 
     @property
     def taking_part(self) -> list[Member]:
-        return [member for member in self.members.values() if takes_part(self.rota, member)]
+        return [
+            member
+            for member in self.members.values()
+            if member.is_reachable and takes_part(self.rota, member)
+        ]
 
     @property
     def ahead(self) -> list[Turn]:
@@ -183,14 +186,17 @@ def fix_holders(call: Call[Session], turn: Turn) -> None:
 
 
 def _remove_absent(call: Call[Session], state: RotationState) -> bool:
-    """Takes turns from those who cannot any more: out of the group, or away and without a word that they come."""
+    """Takes turns from those who cannot any more: out of the group, or away or unreachable and unconfirmed."""
     absent = [
         holder
         for turn in state.ahead
         if turn.state == State.GIVEN
         for holder in turn.holders
         if (member := state.members.get(holder.participant)) is None
-        or (holder.state == HolderState.ASKED and member.away_until(turn.starts_at))
+        or (
+            holder.state == HolderState.ASKED
+            and (member.away_until(turn.starts_at) or not member.is_reachable)
+        )
     ]
     for holder in absent:
         turns.let_go(call.tx, holder, HolderState.GONE, call.at)
@@ -223,9 +229,7 @@ def _assign(call: Call[Session], turn: Turn, new: Assignment) -> None:
         outbox.add_timer(tx, "rota ask", turn.key, backup_asked(turn.starts_at, at, turn.zone))
     elif new.deputy and without_answer(turn, at):
         to_tell = [new.deputy]
-    news.note_participants(tx, turn.group_id, to_tell, at, due=turn.starts_at)
-    holders = news.persons_of(tx, turn.group_id, now)
-    news.note_all(tx, Notice(holders, turn.starts_at, day_before=True), at)
+    notifications.wake_participants(tx, turn.group_id, (*to_tell, *now), at)
     if not now:
         tell_coordinators(call, turn)
 
@@ -233,7 +237,7 @@ def _assign(call: Call[Session], turn: Turn, new: Assignment) -> None:
 def _ask_backup(call: Call[Session], state: RotationState, turn: Turn) -> None:
     """The person with the running turn is away. If the backup is, too, or said no, the next in the order is asked."""
     deputy = _choose_backup(call, state, turn)
-    news.note_participants(call.tx, turn.group_id, [deputy], call.at, due=turn.starts_at)
+    notifications.wake_participants(call.tx, turn.group_id, [deputy], call.at, urgent=True)
     if not deputy:
         tell_coordinators(call, turn)
 
@@ -248,5 +252,4 @@ def _choose_backup(call: Call[Session], state: RotationState, turn: Turn) -> int
 
 def tell_coordinators(call: Call[Session], turn: Turn) -> None:
     """Nobody has the turn: they can choose somebody."""
-    for seat in seats.coordinators(call.tx, turn.group_id):
-        news.note(call.tx, seat.person_id, call.at, due=turn.starts_at)
+    notifications.wake_coordinators(call.tx, turn.group_id, call.at, urgent=turn.starts_at <= call.at)

@@ -17,10 +17,9 @@ from bot.refusals import Refusal, not_found
 from bot.text import Bold, Text, Words, verbatim
 from bot.text.phrases import labelled, of_group
 from commands.words.commands import Confirm, Yearly
-from storage import news, record
+from storage import notifications, record
 from storage.groups import groups, interests, own_texts, people, seats
 from storage.groups.seats import MemberSeat
-from storage.news import Notice
 from storage.session import Session
 
 ASKED_FOR: Final = timedelta(days=60)
@@ -34,7 +33,7 @@ def ask_everybody(call: Call[Session]) -> None:
     members = own_texts.members(call.tx, call.group.id)
     for participant, _ in members:
         own_texts.ask_member(call.tx, call.group.id, participant, call.at)
-    news.note_all(call.tx, Notice([person_id for _, person_id in members]), call.at)
+    notifications.wake_all(call.tx, (person_id for _, person_id in members), call.at)
 
 
 def ask_newcomers(call: Call[Session], event: MembersChanged) -> None:
@@ -44,7 +43,7 @@ def ask_newcomers(call: Call[Session], event: MembersChanged) -> None:
     new = [each for each in event.participants if interests.last(tx, group.id, each, None) is None]
     for participant in new:
         own_texts.ask_member(tx, group.id, participant, call.at)
-    news.note_participants(tx, group.id, new, call.at)
+    notifications.wake_participants(tx, group.id, new, call.at)
 
 
 def find_declarer(call: Call[Session], typed: str, is_key: bool) -> tuple[int, MemberSeat]:
@@ -60,8 +59,8 @@ def ask_yearly(call: Call[Session], command: Yearly) -> Reply:
     group_id, seat = command.member
     own_texts.ask_member(call.tx, group_id, seat.number, call.at)
     own_texts.ask_in_a_year(call.tx, group_id, seat.number, call.at)
-    news.tell_again(call.tx, seat.person_id, f"{Confirm.path} {group_id}")  # In the words of last year.
-    news.note_for_next(call.tx, seat.person_id, call.at)
+    # It reads the same as last year, so it would not count as new.
+    notifications.wake(call.tx, seat.person_id, call.at, repeat=f"{Confirm.path} {group_id}")
     return Reply(())
 
 

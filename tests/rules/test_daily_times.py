@@ -35,5 +35,7 @@ def test_the_next_message(rhythm: Rhythm, after: datetime, goes: datetime) -> No
 
 
 def test_what_falls_on_a_quiet_day_stands_in_the_message_before() -> None:
-    assert NAIROBI.last(at(6, 12)) == at(4, 6)
-    assert NAIROBI.last(at(3, 2)) == at(3, 6), "the message of the same day, also if it is still to come"
+    assert NAIROBI.get_last_by(at(6, 12).date()) == at(4, 6)
+    assert NAIROBI.get_last_by(at(3, 2).date()) == at(3, 6), (
+        "the message of the same day, also if it is still to come"
+    )

@@ -49,13 +49,13 @@ async def test_where_they_are_lost_everywhere_people_vote_again(postgres_url: st
     await world.stage.close()
 
 
-async def test_another_machine_deletes_its_copy_of_the_key_at_its_next_sweep(postgres_url: str) -> None:
+async def test_another_machine_deletes_its_copy_of_the_key_when_it_recovers_leases(postgres_url: str) -> None:
     world = World(postgres_url)
     await asked(world)
     file = Database(postgres_url).beside(KEYS)
     on_other_machine = file.read_text()
     await world.passes(days=3)
     file.write_text(on_other_machine)
-    await world.app.jobs.sweep(world.now)
+    await world.app.jobs.recover_leases(world.now)
     assert file.read_text().strip() == "{}"
     await world.stage.close()

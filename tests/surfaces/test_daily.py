@@ -64,10 +64,11 @@ def test_one_thing_needs_no_heading() -> None:
     assert views.push([ACTION]) is None
 
 
-def test_five_things_are_shown_and_the_others_counted() -> None:
+def test_five_things_have_buttons_and_the_others_are_named() -> None:
     lines = book.written(views.daily([POLL] * 7, GROUP, has_foot=True))
     assert lines[0] == "# 7 things wait for you"
-    assert lines[-4:] == ["And 2 more.", "[Open inbox]", f"-# {GROUP}", "[Settings]"]
+    assert (lines.count(lines[1]), lines.count(lines[2])) == (7, 5)
+    assert lines[-3:] == ["[Open inbox]", f"-# {GROUP}", "[Settings]"]
 
 
 def test_who_has_voted_on_discord_is_asked_for_messages_first() -> None:

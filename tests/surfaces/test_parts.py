@@ -40,6 +40,7 @@ async def test_a_call_on_many_parts(world: World) -> None:
 async def test_one_window_for_all_outcomes(world: World) -> None:
     ana, *_ = await objected(world, "gnso-working-group")
     await world.passes(days=7)
+    await ana.says("/inbox")
     await ana.presses("Declare outcome")
     as_in_book("outcome-many", world.answer)
 

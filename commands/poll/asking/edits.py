@@ -14,8 +14,7 @@ from commands.poll.asking import wholes
 from commands.poll.details import rules_of
 from commands.poll.managing import add_entry
 from commands.poll.values import ChangeKind, Edit, State, Visibility
-from storage import news
-from storage.news import Notice
+from storage import notifications
 from storage.polls import ballots, parts, polls, readings, secret_ballots, signatures
 from storage.polls.polls import Poll, is_letter
 from storage.polls.readings import Asked, Texts, digest_of
@@ -127,7 +126,7 @@ def save(
         ballots.note_edit(tx, whole_id, poll.id, before, after, seq, waits)
     if (poll.parts or poll.part_of) and kind is not ChangeKind.CORRECTED and any(effect.affected.values()):
         wholes.check_who_finished(call, polls.whole_of(tx, poll))
-    news.note_all(tx, Notice([*effect.affected], poll.closes_at), call.at)
+    notifications.wake_all(tx, effect.affected, call.at)
 
 
 _ENTRIES: Mapping[ChangeKind, str] = {

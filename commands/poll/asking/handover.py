@@ -17,7 +17,7 @@ from commands.poll.results.declaring import why_not_neutral
 from commands.poll.values import State
 from commands.poll.views import conflicts
 from commands.poll.views.words import button
-from storage import news
+from storage import notifications
 from storage.groups import groups, interests, seats
 from storage.groups.seats import MemberSeat
 from storage.polls import polls
@@ -33,7 +33,7 @@ def hand_over(call: Call[Session], command: Handover) -> Reply:
         raise Refusal(Text("{name} looks after it already.", name=taker.name))
     seq = add_entry(call, poll, "poll.handed", number, {"to": taker.number})
     interests.hand_over(tx, poll.id, seq, number, taker.number)
-    news.note(tx, taker.person_id, call.at, due=poll.closes_at)
+    notifications.wake(tx, taker.person_id, call.at)
     return Reply(conflicts.handed_over(poll.question, taker.name))
 
 
@@ -68,5 +68,6 @@ def needs(call: Call[Session]) -> Iterable[Need]:
             (button(poll, Text("Details"), "poll show"),),
             due=poll.closes_at,
             names=True,
+            key=f"{poll.key} handover",
             page=poll.short,
         )

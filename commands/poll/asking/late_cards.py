@@ -8,7 +8,7 @@ from bot.boundary import Reply
 from bot.feature import Call
 from commands.poll.commands import CameLate
 from commands.poll.values import CARD, State
-from storage import news, outbox
+from storage import notifications, outbox
 from storage.polls import polls
 from storage.polls.polls import PollBase
 from storage.session import Session
@@ -32,5 +32,5 @@ def came_late(call: Call[Session], command: CameLate) -> Reply:
     polls.change(tx, poll.id, late=True)
     asker = polls.opener_id(tx, poll)
     if asker is not None:
-        news.note(tx, asker, call.at, urgent=True)
+        notifications.wake(tx, asker, call.at, urgent=True)
     return Reply(())

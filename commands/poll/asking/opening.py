@@ -12,14 +12,16 @@ from bot.blocks import Buttons, Paragraph
 from bot.boundary import Field, Form, Input, Reply
 from bot.charters import read_charter
 from bot.commands import Lines
-from bot.daily import DAY, MAILED, in_a_week
+from bot.daily import MAILED, in_a_week
 from bot.feature import Call, ChannelAdded, ProposalPosted
+from bot.notifications import REMINDER_WINDOW
 from bot.parse.spec import spec_of
 from bot.record import chain
 from bot.record.chain import Canonical
 from bot.refusals import Fault, Refusal
 from bot.text import Text
 from bot.text.catalog import translate
+from bot.text.delivery import render_no_email
 from commands.poll import commands
 from commands.poll.asking import charter_limits, edits, mentions, page_forms
 from commands.poll.asking.budgets import must_have_poll_left
@@ -32,13 +34,13 @@ from commands.poll.managing import add_entry
 from commands.poll.rules.methods import Method
 from commands.poll.rules.part_lists import PartText
 from commands.poll.rules.terms import KeptPlaces, RollSize, Rules, roll_total
-from commands.poll.values import CARD, REMINDER, TELL_BEFORE, State, Visibility
+from commands.poll.values import CARD, MIN_DURATION_FOR_REMINDER, REMINDER, State, Visibility
 from commands.poll.views import card, page
 from commands.poll.views import everybody as everybody_views
 from commands.poll.views.words import button
 from commands.poll.voting.eligibility import add_substitutes
 from commands.poll.voting.turnout import enough_from, with_turnout
-from storage import news, outbox
+from storage import news, notifications, outbox
 from storage.db import numbers
 from storage.db.normalize import folded
 from storage.groups import groups, marks, people
@@ -94,6 +96,8 @@ def open_poll(call: Call[Session], command: Open, **more: int | str) -> Reply:
         posted = card.posted(poll, seats_of(poll), enough_from(tx, poll, poll.opens_at), reason)
     else:
         posted = card.posted(poll, seats_of(poll), again=series.rhythm.words() if series else None)
+    if not poll.asks_everybody:
+        posted += render_no_email(news.list_unreachable_names(tx, group.id, bool(groups.homes(tx, group.id))))
     is_proposal = series is None and poll.method != Method.AVAILABILITY
     for question in call.emit(ProposalPosted(poll.id)) if is_proposal else ():
         posted += Paragraph(question), Buttons((button(poll, Text("Answer"), "words answer"),))
@@ -231,7 +235,7 @@ def open_now(call: Call[Session], poll: Poll, roll: tuple[RollSize, ...], by: in
     substitutes = add_substitutes(call, poll, roll)
     if poll.visibility == Visibility.SECRET:
         secret_ballots.keep_secret(tx, poll.id, call.key())
-    add_closing_timers(call, poll, closes_at)
+    add_closing_timers(call, poll.model_copy(update={"opens_at": at}), closes_at)
     plan_next(call, poll)  # Its timer comes second: this one closes first, where both are due together.
     for before in repeats.earlier(tx, poll.id, 1) if poll.is_check_in else ():
         outbox.refresh_cards(tx, CARD, before.key)  # Its card makes room.
@@ -239,7 +243,7 @@ def open_now(call: Call[Session], poll: Poll, roll: tuple[RollSize, ...], by: in
     for home in groups.homes(tx, group_id):
         outbox.post_card(tx, CARD, poll.key, home, at)
     if roll:
-        news.note_by_mail(tx, group_id, at, closes_at)
+        notifications.wake_email_members(tx, group_id, at)
     if poll.parts:
         parts.follow(tx, poll.id)
     language = people.group_of(tx, group_id).language
@@ -285,8 +289,9 @@ def add_closing_timers(call: Call[Session], poll: Poll, closes_at: datetime) -> 
     """Timers for the close, and for the private reminders before it."""
     tx, at = call.tx, call.at
     outbox.add_timer(tx, Expire.path, poll.key, closes_at)
-    if closes_at - DAY > at and not poll.asks_everybody:  # There nobody's vote is missing.
-        outbox.add_timer(tx, Tell.path, poll.key, max(at, closes_at - TELL_BEFORE))
+    has_reminder = closes_at - poll.opens_at > MIN_DURATION_FOR_REMINDER
+    if has_reminder and not poll.asks_everybody:  # There nobody's vote is missing.
+        outbox.add_timer(tx, Tell.path, poll.key, max(at, closes_at - REMINDER_WINDOW))
 
 
 def cancel_closing_timers(tx: Session, poll: Poll) -> None:

@@ -6,7 +6,7 @@ from datetime import datetime, timedelta
 
 from bot.feature import Call
 from commands.poll.values import CARD, RESULT
-from storage import news, outbox
+from storage import notifications, outbox
 from storage.groups import groups
 from storage.polls import polls
 from storage.polls.polls import Poll
@@ -23,7 +23,7 @@ def announce_result(tx: Session, poll: Poll, at: datetime) -> None:
     if their cards stand together."""
     channels = list(groups.homes(tx, poll.group_id))
     last = polls.last_close(tx, poll.group_id, at + SHARED)
-    news.note_by_mail(tx, poll.group_id, max(at, last or at))
+    notifications.wake_email_members(tx, poll.group_id, max(at, last or at))
     for key in polls.closed_since(tx, poll.group_id, at - SHARED):
         if any(thread_of_card(tx, key, each) != thread_of_card(tx, poll.key, each) for each in channels):
             continue
@@ -46,6 +46,6 @@ def announce_again(call: Call[Session], poll: Poll) -> None:
     waits leaves the poll out, so nothing is told twice."""
     subject = call.key()
     polls.change(call.tx, poll.id, told_in=subject)
-    news.note_by_mail(call.tx, poll.group_id, call.at)
+    notifications.wake_email_members(call.tx, poll.group_id, call.at)
     for channel in groups.homes(call.tx, poll.group_id):
         outbox.post(call.tx, RESULT, subject, channel, call.at)

@@ -22,7 +22,7 @@ from commands.poll.rules.options import place
 from commands.poll.rules.terms import read_rules
 from commands.poll.values import ConsequenceDue
 from commands.poll.views.words import button
-from storage import news
+from storage import news, notifications
 from storage.groups import groups, people, seats
 from storage.polls import consequences, elections, polls
 from storage.polls.polls import Poll, PollBase
@@ -50,7 +50,7 @@ def carry_out(call: Call[Session], poll_key: str, ending: Ending) -> None:
     assert poll is not None, "a poll is never deleted"
     if consequences.waits_for_draw(tx, poll):
         for seat in seats.facilitators(tx, poll.group_id):
-            news.note(tx, seat.person_id, call.at)
+            notifications.wake(tx, seat.person_id, call.at)
         return
     winners, behind = list[int](), list[tuple[int, ...]]()
     if ending is Ending.PASSED and poll.options:
@@ -67,7 +67,7 @@ def carry_out(call: Call[Session], poll_key: str, ending: Ending) -> None:
         polls.change(tx, poll.id, failure=failure, failed_at=call.at)
         add_entry(there, poll, "poll.not-done", None)
         for person_id in _told(tx, poll):
-            news.note(tx, person_id, call.at, urgent=True)
+            notifications.wake(tx, person_id, call.at, urgent=True)
 
 
 def _told(tx: Session, poll: PollBase) -> list[int]:

@@ -9,7 +9,7 @@ from datetime import datetime
 
 from bot.feature import Call
 from commands.poll.rules.terms import KeptPlaces
-from storage import news
+from storage import notifications
 from storage.polls import participation, polls
 from storage.polls.polls import Poll
 from storage.session import Session
@@ -41,6 +41,6 @@ def tell_asker_when_complete(call: Call[Session], poll: Poll) -> None:
     def look() -> None:
         now = polls.by_key(tx, poll.group_id, poll.key) if poll.marks else poll
         if now and is_complete(tx, now, call.at) and (asker := polls.opener_id(tx, poll)) is not None:
-            news.note(tx, asker, call.at, due=poll.closes_at)
+            notifications.wake(tx, asker, call.at)
 
     tx.at_end((tell_asker_when_complete, poll.id), look)

@@ -16,7 +16,7 @@ from commands.poll.voting import awaited
 from commands.poll.voting.departures import members_back
 from commands.poll.voting.role_counts import with_unmet
 from commands.poll.voting.turnout import asked_at, with_turnout
-from storage import news
+from storage import notifications
 from storage.groups import groups, links, marks, seats
 from storage.person import erased_accounts
 from storage.polls import alternates, ballots, objections, parts, polls, rolls, secret_ballots, speakers
@@ -47,7 +47,7 @@ def add_substitutes(call: Call[Session], poll: Poll, roll: tuple[RollSize, ...])
     for stand_in in substitutes:
         alternates.take_off(call.tx, poll.id, stand_in.for_seat_id, OffReason.AWAY)
         alternates.add_substitute(call.tx, poll.id, stand_in)
-        news.note(call.tx, stand_in.person_id, call.at, due=poll.closes_at)
+        notifications.wake(call.tx, stand_in.person_id, call.at)
         roll = with_substitute(roll, stand_in.stakeholder, available=False)
     if substitutes:
         polls.change(call.tx, poll.id, roll=roll_as_json(roll))

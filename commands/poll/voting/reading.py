@@ -6,9 +6,10 @@ from dataclasses import replace
 
 from bot.boundary import Form
 from bot.feature import Call
+from bot.notifications import NEW_WINDOW
 from bot.text import Words
 from bot.text.translated import code_of
-from commands.poll.values import TELL_BEFORE, ChangeKind, Visibility
+from commands.poll.values import ChangeKind, Visibility
 from commands.poll.views import edits
 from storage.groups import people
 from storage.polls import polls
@@ -47,7 +48,7 @@ def news_of_vote(call: Call[Session], poll: Poll) -> list[Words]:
     if poll.visibility == Visibility.SECRET:  # Nobody knows who voted before an edit, so all are told.
         if not poll.voted:
             return what_changed(call, poll, 0, counts=False) if poll.edited_at else []
-        if poll.corrected_at is None or call.at - poll.corrected_at > TELL_BEFORE:
+        if poll.corrected_at is None or call.at - poll.corrected_at > NEW_WINDOW:
             return []
         changes = [each for each in polls.changes(call.tx, poll.id) if each.kind == ChangeKind.CORRECTED]
         return edits.since_vote(changes, 0, (), counts=True)

@@ -19,7 +19,7 @@ from commands.poll.views.words import button
 from commands.poll.voting import part_votes
 from commands.poll.voting.eligibility import return_own_place
 from commands.poll.voting.vote import STEPPED_ASIDE, remove_vote, report_objection, require_can_change_vote
-from storage import news
+from storage import notifications
 from storage.polls import alternates, parts, polls, rolls
 from storage.polls.alternates import OffReason
 from storage.session import Session
@@ -81,5 +81,5 @@ def recuse(call: Call[Session], command: Recuse) -> Reply:
     objection = report_objection(call, poll, place, "", "")
     if stand_in is not None:
         alternates.add_substitute(tx, poll.id, stand_in)
-        news.note(tx, stand_in.person_id, call.at, due=poll.closes_at)
+        notifications.wake(tx, stand_in.person_id, call.at)
     return Reply(conflicts.recused(objection=objection, alternate=stand_in.name if stand_in else ""))

@@ -2,23 +2,24 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from datetime import timedelta
 
-from bot.blocks import Paragraph
+from bot.blocks import Block, Paragraph, Small
 from bot.boundary import Reply, View
 from bot.feature import Call, MessageContext
+from bot.notifications import DeliveryState, Reason
 from bot.refusals import Refusal
-from bot.text import Plural, Text, Words
+from bot.text import Plural, Text, Words, listing
 from commands.poll.commands import Nudge, Tell
 from commands.poll.managing import add_entry, must_be_open, must_be_whole, must_manage, must_take_votes
 from commands.poll.values import CARD, REMINDER, State
 from commands.poll.views import announcement, answers
 from commands.poll.views.card import notification
 from commands.poll.voting import awaited
-from storage import news, outbox
+from storage import news, notifications, outbox
 from storage.groups import groups, people
-from storage.news import Notice
-from storage.polls import polls
+from storage.polls import participation, polls
 from storage.polls.polls import Poll
 from storage.session import Session
 
@@ -48,37 +49,60 @@ def nudge(call: Call[Session], command: Nudge) -> Reply:
     homes = groups.homes(tx, poll.group_id)
     for home in homes:
         outbox.come_down(tx, REMINDER, poll.key, home, call.at)
-    missing = awaited.persons(tx, poll, call.at)
-    news.note_all(tx, Notice(missing, poll.closes_at, urgent=True, again=poll.key), call.at)
+    by_email = set(people.by_mail(tx, poll.group_id)).intersection(awaited.persons(tx, poll, call.at))
+    notifications.wake_all(tx, sorted(by_email), call.at, urgent=True, repeat=poll.key)
     add_entry(call, poll, "poll.nudged", call.seat.number)
     told: list[Words] = [Text("Reminded: the channel sees this poll again.")] if homes else []
-    if len(missing) > news.AT_ONCE:  # Timers find out how each of them reads.
+    if len(by_email) > notifications.WAKE_BATCH_SIZE:  # Counting whom an email reaches would take too long.
         told.append(Text("People without a chat are reminded in their next e-mail."))
         return Reply(tuple(map(Paragraph, told)))
-    boxes = [box for each in missing if (box := news.mailbox(tx, each))]
-    if (by_mail := sum(box.takes_mail(call.at) for box in boxes)) or not homes:
+    boxes = [box for each in by_email if (box := news.mailbox(tx, each))]
+    if (reached := sum(box.takes(call.at) for box in boxes)) or not homes:
         told.append(
             Plural(
                 "{n} person is reminded in their next e-mail.",
                 "{n} people are reminded in their next e-mail.",
-                n=by_mail,
+                n=reached,
             )
         )
     if not homes and any(box.account is None for box in boxes):
         told.append(
             Text("People who have not answered their invitation get one reminder, a day before the end.")
         )
+    # These are only counted, because their names would tell who has not voted.
+    if unreached := sum(box.account is not None and not box.takes(call.at) for box in boxes):
+        told.append(Plural("{n} person cannot be reached.", "{n} people cannot be reached.", n=unreached))
     return Reply(tuple(map(Paragraph, told)))
 
 
-def tell(call: Call[Session], command: Tell) -> Reply:
-    """A timer notes the poll for the daily messages. People who have not voted read of it on the day before it
-    closes."""
-    poll, tx = command.poll, call.tx
-    if poll.state == State.OPEN:
-        missing = awaited.persons(tx, poll, call.at)
-        news.note_all(tx, Notice(missing, poll.closes_at, day_before=True), call.at)
+def plan_reminders(call: Call[Session], command: Tell) -> Reply:
+    """Wake the planners of everybody who has not voted, including those who are away, so that the log has them."""
+    if command.poll.state == State.OPEN:
+        notifications.wake_all(call.tx, participation.list_missing(call.tx, command.poll.id), call.at)
     return Reply(())
+
+
+def render_counts(call: Call[Session], poll: Poll) -> tuple[Block, ...]:
+    """Show a coordinator what became of a poll's reminders. It names nobody, as that would tell who has not voted."""
+    if not call.coordinates:
+        return ()
+    counts = Counter[str]()
+    for state, reason, count in notifications.count_latest_outcomes(call.tx, poll.key):
+        if state in (DeliveryState.SENT, DeliveryState.QUEUED):
+            counts[state] += count
+        elif reason in (Reason.DOWNTIME, Reason.OUTAGE):
+            counts[Reason.OUTAGE] += count
+        else:
+            counts[Reason.AWAY if reason is Reason.AWAY else DeliveryState.FAILED] += count
+    parts = (
+        Plural("{n} reminded", "{n} reminded", n=counts[DeliveryState.SENT]),
+        Plural("{n} queued", "{n} queued", n=counts[DeliveryState.QUEUED]),
+        Plural("{n} away", "{n} away", n=counts[Reason.AWAY]),
+        Plural("{n} cannot be reached", "{n} cannot be reached", n=counts[DeliveryState.FAILED]),
+        Plural("{n} missed in an outage", "{n} missed in an outage", n=counts[Reason.OUTAGE]),
+    )
+    shown = [part for part in parts if part.n]
+    return (Small(Text("Private reminders: {counts}.", counts=listing(*shown))),) if shown else ()
 
 
 def channel_reminder(context: MessageContext[Session]) -> View | None:

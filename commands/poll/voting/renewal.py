@@ -11,8 +11,7 @@ from commands.poll.commands import Renew
 from commands.poll.details import open_polls
 from commands.poll.managing import add_entry
 from commands.poll.values import ChangeKind, State, Visibility
-from storage import news
-from storage.news import Notice
+from storage import notifications
 from storage.polls import ballots, parts, secret_ballots
 from storage.polls.polls import Poll
 from storage.session import Session
@@ -45,5 +44,5 @@ def renew(call: Call[Session], poll: Poll) -> None:
     if poll.visibility == Visibility.SECRET:
         secret_ballots.renew(tx, poll.id, call.key())
     add_entry(call, poll, "poll.renewed", None, facts, change=ChangeKind.RENEWED)
-    news.note_all(tx, Notice(voters, until), call.at)
-    news.note_by_mail(tx, poll.group_id, call.at, until)
+    notifications.wake_all(tx, voters, call.at, repeat=poll.key)
+    notifications.wake_email_members(tx, poll.group_id, call.at)

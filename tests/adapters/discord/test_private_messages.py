@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import timedelta
 from typing import Any
 
-from storage import news
+from storage import notifications
 from storage.session import Session
 from tests.adapters.discord import payloads
 from tests.adapters.discord.double import Fault
@@ -38,7 +38,7 @@ async def noted(town: Town, ben: Somebody) -> None:
     def note(tx: Session) -> None:
         person = tx.find_named(1, "Ben", None)[0].person_id
         assert person is not None
-        news.note(tx, person, town.clock.now(), urgent=True)
+        notifications.wake(tx, person, town.clock.now(), urgent=True)
 
     await town.app.store.write(note)
     await town.settles()

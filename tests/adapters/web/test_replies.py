@@ -7,6 +7,7 @@ import shutil
 from asyncio.subprocess import PIPE, STDOUT
 from collections.abc import AsyncIterator
 from email.message import EmailMessage
+from email.policy import default
 from functools import partial
 from pathlib import Path
 
@@ -17,9 +18,12 @@ from adapters.web.mailbox import Handling, Mailbox
 from bot.addresses import ChannelRef
 from bot.boundary import Door, Nobody, Request
 from bot.codec import unpack_reply
+from bot.notifications import DeliveryState, Reason
 from bot.offers import LETTER_ANSWER
 from bot.system import VirtualClock
 from commands.letter.handlers import A_DAY
+from storage import notifications
+from storage.db.base import ALWAYS
 from storage.letters import answer as answer_of
 from tests.adapters.program import free_port
 from tests.adapters.web.beginnings import played_once
@@ -242,6 +246,23 @@ async def test_stop_ends_our_emails_and_reports_of_refusal_are_understood(office
     await office.holds()
 
 
+async def test_a_bounce_that_arrives_later_is_in_the_delivery_log(office: PostOffice) -> None:
+    ana, invitation = await invited(office.site)
+    await office.replies(invitation, "yes")
+    await office.answer()
+    assert (await ana.says('/poll open "Meet in May?" closes:"in 5 days"')).ok
+    email = (await letters(office.site, days=1))[KAJA]
+
+    await office.posts(_report(email))
+    await office.holds()
+
+    log = await office.site.world.reads(lambda tx: notifications.list_log(tx, ALWAYS))
+    failed = [entry for entry in log if entry.notification.state is DeliveryState.FAILED]
+    assert [(entry.person, entry.notification.short_id, entry.notification.reason) for entry in failed] == [
+        ("Kaja Petersen", "P-2", Reason.BOUNCED)
+    ]
+
+
 def _report(letter: EmailMessage) -> bytes:
     """As servers send it hours later (RFC 3464)."""
     return f"""From: MAILER-DAEMON@mx.example.org
@@ -266,7 +287,7 @@ Status: 5.1.1
 --b
 Content-Type: message/rfc822
 
-{letter.as_string()}
+{letter.as_string(policy=default.clone(refold_source="none"))}
 --b--
 """.encode()
 

@@ -1,0 +1,142 @@
+"""`convenor deliveries`: prints the delivery log. It only reads, so it works beside a running instance."""
+
+from __future__ import annotations
+
+import json
+import re
+from argparse import ArgumentParser, ArgumentTypeError, Namespace
+from collections.abc import Sequence
+from datetime import UTC, datetime, timedelta
+from typing import TYPE_CHECKING, Final
+
+if TYPE_CHECKING:
+    from bot.ports import Outage
+    from storage.notifications import LogEntry
+
+DESCRIPTION: Final = "what became of reminders, digests and other notifications, and why"
+STATES: Final = ("held", "queued", "sent", "failed", "dropped")
+"""The values of `DeliveryState`, repeated here so that `--help` need not import the engine."""
+_UNITS: Final = {"m": "minutes", "h": "hours", "d": "days", "w": "weeks"}
+_HEADINGS: Final = ("TIME (UTC)", "STATE", "KIND", "ITEM", "PERSON", "GROUP", "REASON")
+
+
+def add_arguments(parser: ArgumentParser) -> None:
+    """Declare the options of the command."""
+    parser.add_argument(
+        "--since",
+        type=parse_since,
+        default="7d",
+        metavar="AGE",
+        help="such as 12h, 2d or 2026-12-01T09:00Z (default: 7d); held and queued entries are always shown",
+    )
+    parser.add_argument("--state", choices=STATES, action="append", help="only this state; may be repeated")
+    parser.add_argument("--person", metavar="NAME", help="only people whose name contains this")
+    parser.add_argument("--group", metavar="NAME", help="only groups whose name contains this")
+    parser.add_argument("--item", metavar="ID", help="only this poll, action item or reminder, such as P-3")
+    parser.add_argument("--json", action="store_true", help="print one JSON object for each entry")
+
+
+def parse_since(text: str) -> timedelta | datetime:
+    """Parse an age such as "2d", or an ISO 8601 time. A time without an offset is in UTC."""
+    if match := re.fullmatch(r"([0-9]{1,4})([mhdw])", text):
+        return timedelta(**{_UNITS[match[2]]: int(match[1])})
+    try:
+        time = datetime.fromisoformat(text)
+        return time.astimezone(UTC) if time.tzinfo else time.replace(tzinfo=UTC)
+    except (ValueError, OverflowError):
+        raise ArgumentTypeError("use an age such as 12h or 2d, or a time such as 2026-12-01T09:00Z") from None
+
+
+def render_log(url: str, options: Namespace, now: datetime) -> str:
+    """Return the matching entries as a table or as JSON lines, oldest first.
+
+    Raises:
+        Unavailable: if the database does not exist or cannot be read.
+    """
+    since = now - options.since if isinstance(options.since, timedelta) else options.since
+    entries, outages = _read_log(url, since)
+    entries = sorted((entry for entry in entries if _is_selected(entry, options)), key=_get_time)
+    if options.json:
+        return "".join(json.dumps(_to_json(entry), ensure_ascii=False) + "\n" for entry in entries)
+    lines = (
+        _format_table(entries) if entries else ["No entries match. The log keeps 30 days: try --since 30d."]
+    )
+    lines += (
+        f"{outage.platform} has not accepted messages since {outage.since:%Y-%m-%d %H:%M} UTC."
+        " Queued messages are sent when it is back."
+        for outage in outages
+    )
+    return "\n".join(lines) + "\n"
+
+
+def _read_log(url: str, since: datetime) -> tuple[Sequence[LogEntry], Sequence[Outage]]:
+    import asyncio
+
+    from bot.ports import Unavailable
+    from storage import notifications
+    from storage.database import Database
+    from storage.store import Store
+
+    database = Database(url)
+    if database.path is not None and not database.path.exists():
+        raise Unavailable(f"There is no database at {database.path}. Say with --database where it is.")
+    database.prepare()
+    store = Store(database)
+    try:
+        return asyncio.run(store.read(lambda tx: (notifications.list_log(tx, since), tx.outages())))
+    finally:
+        store.close()
+
+
+def _is_selected(entry: LogEntry, options: Namespace) -> bool:
+    return (
+        entry.notification.state in (options.state or STATES)
+        and (options.person or "").casefold() in entry.person.casefold()
+        and (options.group or "").casefold() in entry.group.casefold()
+        and (not options.item or options.item.casefold() == entry.notification.short_id.casefold())
+    )
+
+
+def _get_time(entry: LogEntry) -> datetime:
+    """Return when a held entry is due, or when any other reached its state."""
+    notification = entry.notification
+    return (
+        notification.send_at
+        if notification.state == "held"
+        else notification.updated_at or notification.send_at
+    )
+
+
+def _to_json(entry: LogEntry) -> dict[str, str | None]:
+    notification = entry.notification
+    times = {
+        "send_at": notification.send_at,
+        "deadline": notification.deadline,
+        "updated_at": notification.updated_at,
+    }
+    return {
+        "state": notification.state,
+        "reason": notification.reason,
+        "kind": notification.kind,
+        "item": notification.short_id or None,
+        "person": entry.person or None,
+        "group": entry.group or None,
+        "platform": notification.address.partition(":")[0] or None,
+        **{name: time.isoformat().replace("+00:00", "Z") if time else None for name, time in times.items()},
+    }
+
+
+def _format_table(entries: Sequence[LogEntry]) -> list[str]:
+    from bot.text.delivery import REASONS
+    from bot.text.writer import clean
+
+    rows: list[tuple[str, ...]] = [_HEADINGS]
+    for entry in entries:
+        notification = entry.notification
+        # People choose these names, so they must not control the operator's terminal.
+        names = (" ".join(clean(name).split()) or "-" for name in (entry.person, entry.group))
+        columns = f"{_get_time(entry):%Y-%m-%d %H:%M}", notification.state, notification.kind
+        reason = f"{notification.reason}: {REASONS[notification.reason].source}"
+        rows.append((*columns, notification.short_id or "-", *names, reason))
+    widths = [max(map(len, column)) for column in zip(*rows, strict=True)]
+    return ["  ".join(map(str.ljust, row, widths)).rstrip() for row in rows]
