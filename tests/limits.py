@@ -102,7 +102,7 @@ def check_command(label: str, path: str, given: Mapping[str, str], specs: Mappin
 
 def check_select(select: Select, reader: Reader, specs: Mapping[str, Spec]) -> None:
     """No platform has to show a button instead because of what it offers."""
-    assert 0 < len(select.options) <= MOST_OPTIONS
+    assert 0 < len(select.options) <= MOST_OPTIONS * (2 if select.most == 1 else 1)
     assert 0 < select.most <= MOST_OPTIONS
     values = [option.value for option in select.options]
     assert len(set(values)) == len(values)

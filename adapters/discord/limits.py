@@ -32,6 +32,8 @@ PLACEHOLDER: Final = 150
 """Characters on a menu before something is picked."""
 CHOICES: Final = 25
 """Choices in a menu, an option or autocomplete."""
+SECOND_MENU: Final = "+"
+"""The prefix of the menu that holds the further choices. Custom ids must be unique within a message."""
 TICKS: Final = 10
 """Radio buttons, or ticks, in one field."""
 CHOICE: Final = 100

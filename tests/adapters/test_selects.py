@@ -113,7 +113,8 @@ def test_each_platform_shows_a_menu_of_its_own() -> None:
         (select("Tea", "Coffee"), 3, "static_select"),
         (select("Tea", "Coffee", most=2), 3, "button"),
         (select(*map(str, range(25))), 3, "static_select"),
-        (select(*map(str, range(26))), 2, "static_select"),
+        (select(*map(str, range(26)), most=2), 2, "button"),
+        (select(*map(str, range(51))), 2, "static_select"),
         (select(*map(str, range(101))), 2, "button"),
         (select("Tea", values=("t" * 76,)), 3, "button"),
         (select("Tea", values=("t" * 101,)), 2, "button"),
@@ -123,6 +124,15 @@ def test_each_platform_shows_a_menu_of_its_own() -> None:
 def test_what_a_platform_has_no_menu_for_is_asked_for(given: Select, discord: int, slack: str) -> None:
     assert [each["type"] for each in components(given)] == [discord]
     assert [each["type"] for each in elements(given)] == [slack]
+
+
+def test_discord_continues_a_long_menu_in_a_second_one() -> None:
+    first, second = components(select(*map(str, range(27))))
+    assert [(len(menu["options"]), menu["placeholder"]) for menu in (first, second)] == [
+        (25, "Vote (1/2)"),
+        (2, "Vote (2/2)"),
+    ]
+    assert first["custom_id"] != second["custom_id"]
 
 
 def test_the_same_menu_stands_in_a_message_once_on_discord() -> None:

@@ -26,6 +26,14 @@ async def test_one_of_many_is_picked_on_an_old_card_once(town: Town, ana: Somebo
     assert "already **B**" in (await ana.picks("B", on=card)).text
 
 
+async def test_a_pick_from_the_second_part_of_a_long_menu(town: Town, ana: Somebody) -> None:
+    shown = await ana.uses("wg", line="group charter preset:majority")
+    menu = select(shown.data, "WIPO General Assembly")
+    assert menu["placeholder"] == "Other rules (2/2)"
+    picked = await ana.picks("WIPO General Assembly", on=shown.data)
+    assert "WIPO General Assembly" in picked.text
+
+
 async def test_several_are_ticked_in_a_window(town: Town, ana: Somebody) -> None:
     await ana.uses("wg", line='poll "When?" Monday, Tuesday, Friday method:approval')
     card = await town.shows("When?")
