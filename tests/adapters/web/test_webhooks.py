@@ -120,6 +120,21 @@ async def test_a_decision_falls_is_carried_out_and_is_replaced(allowing: Site, r
     assert not receiver.came
 
 
+async def test_a_partly_implemented_decision_is_not_reported_as_carried_out(
+    allowing: Site, receiver: Receiver
+) -> None:
+    ana, *_ = people = await four(allowing.world)
+    await ana.says(f"/webhook add {receiver.url}")
+    await ana.says('/poll "Tell <!channel> and @everyone?" parts:"Purpose | Scope"')
+    for person in people:
+        await person.says("/vote P-1 yes")
+    await allowing.world.passes(days=8)
+    await ana.says('/decision status D-1 "done = 1 | stopped = 2"')
+    _, changed = receiver.take()
+    assert (changed["type"], changed["data"]["progress"]) == ("decision.changed", "partly-implemented")
+    assert changed["text"].startswith("Tea: D-1 Tell ‹!channel› and @\u200beveryone?")
+
+
 async def test_many_parts_are_one_event(allowing: Site, receiver: Receiver) -> None:
     ana, *_ = people = await four(allowing.world)
     await ana.says(f"/webhook add {receiver.url}")
