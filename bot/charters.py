@@ -79,6 +79,12 @@ class Terms:
     """The fewest in favour."""
     most_against: Fraction | None = None
     """The largest share of "no" among yes and no."""
+    most_opposed: int | None = None
+    """The largest number of "no"."""
+    most_abstaining: Fraction | None = None
+    """With a larger share of abstentions among all votes, the question is postponed."""
+    roll_quorum: str = ""
+    """A quorum of all seats, absent members included, written like a threshold: ">1/2"."""
     houses: str = ""
     """The ways in which the houses pass something. Each stakeholder group is a house."""
 
@@ -102,6 +108,8 @@ class Terms:
         }
         if self.abstention is Abstention.NONE:
             rules["no_abstaining"] = 1
+        if self.silence is Silence.ASSENT and method == "vote":
+            rules["unanswered"] = 1
         if self.designations:
             rules["declared"] = 1
         return MappingProxyType({"method": method, **rules})
@@ -124,7 +132,7 @@ READERS: Final = {name: BY_NAME.get(name) or BY_TYPE[kind] for name, kind in get
 """How the value of each term is read. They raise ValueError."""
 COUNTED: Final = (
     "threshold", "quorum", "group_threshold", "group_quorum", "groups", "cap", "counting", "ratio", "least",
-    "most_against", "houses",
+    "most_against", "most_opposed", "most_abstaining", "roll_quorum", "houses",
 )  # fmt: skip
 """The terms that are rules of the count."""
 

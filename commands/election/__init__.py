@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from bot.feature import (
+    AnonymousEntry,
     Feature,
     Handler,
     Lookup,
@@ -14,7 +15,7 @@ from bot.feature import (
 )
 from bot.reports import Power, Section
 from bot.text import Plural, Text
-from commands.election import commands, details, following, names, results, terms
+from commands.election import commands, details, names, nominations, results, terms, vacancies
 from commands.poll.api.asking import ConsequenceDue
 from storage.groups import terms as stored_terms
 from storage.polls import elections
@@ -25,16 +26,21 @@ feature = Feature[Session](
     about=Text("elections and terms"),
     commands=(
         Handler(commands.Elect, names.elect),
-        Handler(commands.Stand, names.stand, {"poll": names.may_stand}, window=names.window),
+        Handler(
+            commands.Stand,
+            nominations.nominate,
+            {"poll": nominations.require_can_nominate},
+            window=nominations.fill_form,
+        ),
         Handler(
             commands.Withdraw,
-            names.withdraw,
-            {"poll": names.may_withdraw},
-            suits={"poll": names.is_running},
+            nominations.withdraw,
+            {"poll": nominations.require_can_withdraw},
+            suits={"poll": nominations.is_current},
             undo=names.stand_again,
         ),
         Handler(commands.Again, names.again, {"poll": names.may_ask_again}),
-        Handler(commands.Follow, following.follow, {"poll": following.may_follow}),
+        Handler(commands.ExpireOffers, vacancies.expire_offers),
         Handler(commands.Release, terms.release, undo=terms.take_back),
         Handler(commands.TermsEnd, terms.end),
     ),
@@ -49,12 +55,12 @@ feature = Feature[Session](
     ),
     on={
         ConsequenceDue: results.poll_ended,
-        MemberLeft: following.members_changed,
-        MembersChanged: following.members_changed,
-        MembersRemoved: following.members_changed,
+        MemberLeft: vacancies.members_changed,
+        MembersChanged: vacancies.members_changed,
+        MembersRemoved: vacancies.members_changed,
     },
     overview=Overview(
-        waits=(following.needs, terms.needs),
+        waits=(nominations.list_inbox_items, terms.needs),
         sought=(elections.ANY, stored_terms.COORDINATED),
         lines={Section.SERVING: terms.on_pinned_card},
         page=terms.on_group_page,
@@ -71,7 +77,9 @@ feature = Feature[Session](
         "election.asked": Text("Next in the vote asked to follow"),
         "election.declined": Text("Free place declined"),
         "election.followed": PublicEntry(Text("Next in the vote follows")),
-        "election.left-free": Text("Place left free"),
+        "election.offer-expired": Text("Offer of a vacant seat expired"),
+        "election.nominated": AnonymousEntry(Text("Nomination")),
+        "election.nomination-declined": AnonymousEntry(Text("Nomination declined")),
         "member.released": Text("Term ended"),
         "member.kept": Text("End of a term taken back"),
     },

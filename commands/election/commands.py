@@ -4,7 +4,21 @@ from datetime import datetime
 from enum import StrEnum
 from typing import Annotated
 
-from bot.commands import Begin, Choice, Command, Line, Lines, Menu, Moment, Record, Right, Scope, Whole
+from bot.commands import (
+    Begin,
+    Choice,
+    Command,
+    Line,
+    Lines,
+    Menu,
+    Moment,
+    Named,
+    Person,
+    Record,
+    Right,
+    Scope,
+    Whole,
+)
 from bot.people import ROLE_WORDS, Group
 from bot.text import Text
 from storage.groups import terms
@@ -87,22 +101,26 @@ class Again(Command):
 
 class Stand(Command):
     path = "election stand"
-    also = ("member stand",)
+    also = ("election nominate", "member stand")
     title = submit = Text("Stand")
-    about = Text("Stand for election")
+    about = Text("Stand for election, or nominate somebody")
     right = Right.SEATED
+    form = ("who", "statement")
     example = Text('/election stand P-1 "I have led two drafting teams."')
 
     poll: Annotated[Poll, _poll]
     statement: Annotated[
         str,
         Lines(
-            about=Text("a few sentences for the voters"),
+            about=Text("a few sentences for the voters, or for the nominee"),
             label=Text("Why do you stand?"),
             hint=Text("Members read this."),
             most=STATEMENT,
         ),
-    ]
+    ] = ""
+    who: Annotated[
+        Named | None, Person(about=Text("whom you nominate, if not yourself"), label=Text("Who?"))
+    ] = None
 
 
 class Withdraw(Command):
@@ -110,40 +128,11 @@ class Withdraw(Command):
     also = ("election stand down", "member stand down", "member stand aside", "member withdraw")
     ends = True
     title = submit = Text("Stand no longer")
-    about = Text("Take your name out of an election")
+    about = Text("Withdraw from an election, or decline a nomination")
     right = Right.SEATED
     example = "/election withdraw P-1"
 
     poll: Annotated[Poll, _poll]
-
-
-class Step(StrEnum):
-    ASK = "ask"
-    ACCEPT = "accept"
-    DECLINE = "decline"
-    LEAVE = "free"
-
-
-class Follow(Command):
-    path = "election follow"
-    about = Text("Let the next in the vote follow")
-    right = Right.SEATED
-    example = "/election follow P-2 ask"
-
-    poll: Annotated[Poll, _poll]
-    step: Annotated[
-        Step,
-        Choice(
-            about=Text("ask them, answer, or leave the place free"),
-            of=Step,
-            labels=(
-                (Step.ASK, Text("ask")),
-                (Step.ACCEPT, Text("accept")),
-                (Step.DECLINE, Text("decline")),
-                (Step.LEAVE, Text("leave it free")),
-            ),
-        ),
-    ] = Step.ASK
 
 
 class Release(Command):
@@ -162,3 +151,12 @@ class TermsEnd(Command):
     scope = Scope.NONE
 
     terms_of: Annotated[Group, Record(GROUP, about=Text("whose group"))]
+
+
+class ExpireOffers(Command):
+    path = "election offers"
+    about = Text("The offer of a vacant seat has expired")
+    right = Right.CLOCK
+    scope = Scope.NONE
+
+    offers_of: Annotated[Group, Record(GROUP, about=Text("whose group"))]

@@ -6,7 +6,7 @@ from bot.blocks import Button
 from bot.feature import Call, RelatedDetails, passes
 from bot.parse.spec import spec_of
 from bot.rights import can_use
-from commands.election import names, views
+from commands.election import names, vacancies, views
 from commands.election.commands import Again
 from storage.polls import elections
 from storage.polls.polls import Poll
@@ -20,17 +20,16 @@ def within(call: Call[Session], poll: Poll) -> RelatedDetails:
     tx, election = call.tx, elections.by_key(call.tx, poll.subject)
     everybody, last = elections.candidates(tx, election.id), names.last_poll(tx, election.key)
     is_member, buttons = call.seat_or_none is not None, list[Button]()
-    going = []
-    if poll.ended_at is None:
-        result_at = poll.closes_at
-        if poll.purpose == elections.CALL:
-            result_at = names.vote_closes(tx, call.group, poll.opens_at, poll.closes_at)
-        going = names.ending(tx, election, result_at)
+    going = names.list_at_stake(tx, election) if poll.ended_at is None else []
     if is_member and passes(names.may_stand, call, poll):
         mine = names.own(call, everybody)
         buttons.append(views.stand_button(poll, has_stood=mine is not None and mine.stands))
-    if is_member and passes(names.may_withdraw, call, poll):
-        buttons.append(views.withdraw_button(last))
+        buttons.append(views.nominate_button(poll))
+    if is_member and vacancies.find_offer(call, poll):
+        buttons += views.make_answer_buttons(poll)
+    elif is_member and passes(names.may_withdraw, call, poll):
+        is_nominated = names.may_withdraw(call, poll).is_nominated
+        buttons.append(views.decline_button(last) if is_nominated else views.withdraw_button(last))
     if last.id != poll.id:
         buttons.append(views.vote_button(last))
     if can_use(call, spec_of(Again)) and passes(names.may_ask_again, call, poll):

@@ -4,11 +4,10 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable, Iterable, Mapping
-from dataclasses import replace
 from datetime import datetime, timedelta
 from typing import Any
 
-from bot.boundary import Form, Reply
+from bot.boundary import Reply
 from bot.budgets import Budget, must_have_left, today
 from bot.commands import Need
 from bot.daily import DAY, MAILED
@@ -16,12 +15,13 @@ from bot.endings import changed_since, undo_step
 from bot.feature import Call
 from bot.moments.zones import end_of_day, midnight
 from bot.people import Group, Role
+from bot.people import Stage as GroupStage
 from bot.refusals import Refusal, malformed, must_differ
-from bot.text import At, Text, verbatim
+from bot.text import At, Text
 from commands.election import views
-from commands.election.commands import Again, Elect, Stand, Withdraw
+from commands.election.commands import Again, Elect, Withdraw
 from commands.poll.api import asking
-from storage import notifications, record
+from storage import notifications, offices, record
 from storage.db.normalize import likeness
 from storage.groups import groups, seats, terms
 from storage.polls import consequences, elections, polls
@@ -33,6 +33,8 @@ USUAL = 14
 """For so many days people can stand, as at OpenSSF."""
 WEEK = timedelta(days=7)
 """So long at least where a coordinator's term can end, as at CNCF. And so long when it is asked again."""
+MAX_NOMINATION_PERIOD = timedelta(days=60)
+"""An open election freezes offices and blocks another election, so its length is limited."""
 LEEWAY = timedelta(days=1)
 """The same day of next week is a week, at any hour."""
 STOOD = Budget(
@@ -93,13 +95,24 @@ def last_poll(tx: Session, key: str) -> PollBase:
 
 def _begin(call: Call[Session], election: Election, question: str, closes: datetime) -> Reply:
     tx, group = call.tx, call.group
-    asking.must_have_poll_left(call)
-    if election.until <= (result_at := vote_closes(tx, group, call.at, closes)):
+    asking.require_daily_quota(call)
+    if closes - call.at > MAX_NOMINATION_PERIOD:
+        text = Text(
+            "Nominations are open for {n} days at most. Choose an earlier day.", n=MAX_NOMINATION_PERIOD.days
+        )
+        raise malformed("closes", text)
+    if election.until <= (result_at := vote_closes(group, call.at, closes, asking.shortest(tx, group.id))):
         text = Text("The vote ends {closes}. The term has to end later.", closes=At(result_at))
         raise malformed("until", text)
-    can_lose = (seat for seat in seats.with_term(tx, group.id) if terms.is_protected(call, seat))
-    if election.gives is Role.COORDINATOR and closes < call.at + WEEK - LEEWAY and any(can_lose):
-        text = Text("This election can end the term of a coordinator. Give people a week to stand.")
+    at_stake = _list_ending(tx, election, result_at)
+    is_established = group.stage is not GroupStage.FORMING
+    is_guarded = (
+        election.gives is Role.COORDINATOR or offices.has_mandate(seat, call.at) for seat in at_stake
+    )
+    if is_established and closes < call.at + WEEK - LEEWAY and any(is_guarded):
+        text = Text(
+            "This election can end the term of a coordinator or an elected member. Give people a week to stand."
+        )
         raise malformed("closes", text)
     for other in elections.current(tx, group.id, call.at):
         last = last_poll(tx, other.key)
@@ -107,21 +120,23 @@ def _begin(call: Call[Session], election: Election, question: str, closes: datet
             text = Text("An election for this role is not over yet.")
             raise Refusal(text, buttons=(views.details_button(last),))
     poll = asking.ask_for_names(call, question, closes, purpose=elections.CALL, subject=election.key)
-    elections.add(tx, election)
+    election = elections.add(tx, election)
+    for seat in at_stake:
+        elections.add_candidate(tx, election, seat.number, call.at, at_stake=True)
     facts = {**terms.Position(election.gives, election.until).facts, "places": election.places}
     if election.per_organisation:
         facts["per_organisation"] = election.per_organisation
     record.note(call, "election.called", poll, facts)
     notifications.wake_email_members(tx, group.id, call.at)
-    return views.posted(poll, election, ending(tx, election, result_at))
+    return views.posted(poll, election, at_stake)
 
 
 def vote_closes(
-    tx: Session, group: Group, asked_at: datetime, named_at: datetime, opens: datetime | None = None
+    group: Group, asked_at: datetime, named_at: datetime, least: timedelta, opens: datetime | None = None
 ) -> datetime:
     """Members vote for as many days as people could stand, to the end of the last one. Less than a day is taken to the
-    minute. `opens`: where that is later than planned."""
-    opens, least = opens or named_at, asking.shortest(tx, group.id)
+    minute. `least`: the shortest vote that the rules allow. `opens`: where that is later than planned."""
+    opens = opens or named_at
     if named_at - asked_at < DAY:
         return opens + max(named_at - asked_at, least)
     days = round((midnight(named_at, group.zone) - midnight(asked_at, group.zone)) / DAY)
@@ -130,10 +145,17 @@ def vote_closes(
     return max(end_of_day(opens, group.zone, days), end_of_day(soonest, group.zone))
 
 
-def ending(tx: Session, election: Election, at: datetime) -> list[seats.MemberSeat]:
+def _list_ending(tx: Session, election: Election, at: datetime) -> list[seats.MemberSeat]:
     """Whose places are up for an election that ends `at` that time. Who has no date stays."""
     holders = (seat for seat in seats.with_term(tx, election.group_id) if seat.role is election.gives)
     return [seat for seat in holders if seat.term_until and seat.term_until <= at + terms.SOON]
+
+
+def list_at_stake(tx: Session, election: Election) -> list[seats.MemberSeat]:
+    """List the current holders whose terms end with the result, as fixed when nominations opened."""
+    numbers = (each.participant for each in elections.candidates(tx, election.id) if each.at_stake)
+    held = (seats.by_number(tx, election.group_id, number) for number in numbers)
+    return [seat for seat in held if seat is not None and seat.role is election.gives]
 
 
 def room_of_organisations(election: Election, staying: Iterable[seats.MemberSeat]) -> Callable[[str], int]:
@@ -173,42 +195,57 @@ def own(call: Call[Session], candidates: Iterable[Candidate]) -> Candidate | Non
     return next((each for each in candidates if each.participant == number), None)
 
 
-def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
-    poll: Poll | None = known.get("poll")
-    if poll is None:
-        return form
-    mine = own(call, elections.of_poll(call.tx, poll))
-    return replace(
-        form.filled({"statement": mine.statement if mine else ""}), question=verbatim(poll.question)
-    )
+def require_eligible(call: Call[Session], poll: Poll, election: Election, seat: seats.MemberSeat) -> None:
+    """Check that a member can be a candidate.
 
-
-def stand(call: Call[Session], command: Stand) -> Reply:
-    """Who stands already changes what they said."""
-    tx, poll = call.tx, command.poll
-    may_stand(call, poll)
-    election, seat = elections.by_key(tx, poll.subject), seats.seat(tx, call.seat.id)
-    assert seat is not None, "they are in the group"
+    Raises:
+        Refusal: They have a higher role, or their organisation has reached its seat limit.
+    """
+    is_own = seat.id == call.seat.id
     if seat.role.rank > election.gives.rank:
-        raise Refusal(Text("You have a higher role already, so you cannot stand for this one."))
-    going = ending(tx, election, vote_closes(tx, call.group, poll.opens_at, poll.closes_at))
-    if not room_of_organisations(election, holders(tx, election, but=(*going, seat)))(seat.affiliation):
+        if is_own:
+            raise Refusal(Text("You have a higher role already, so you cannot stand for this one."))
+        raise Refusal(Text("{name} has a higher role already. Name somebody else.", name=seat.name))
+    staying = holders(call.tx, election, but=(*list_at_stake(call.tx, election), seat))
+    if not room_of_organisations(election, staying)(seat.affiliation):
         text = Text(
             "{organisation} has all its places already, so you cannot stand.", organisation=seat.affiliation
         )
+        if not is_own:
+            text = Text(
+                "{name} is not eligible because {organisation} has reached its seat limit.",
+                name=seat.name,
+                organisation=seat.affiliation,
+            )
         raise Refusal(text, buttons=(views.details_button(poll),))
+
+
+def require_quota(call: Call[Session]) -> None:
+    """Check that the caller has not stood or nominated too often today."""
+    kinds = ("election.stood", "election.nominated")
+    spent, _ = call.tx.done(call.group.id, call.seat, kinds, today(call), call.at)
+    must_have_left(call, STOOD, spent=spent)
+
+
+def stand(call: Call[Session], poll: Poll, statement: str) -> Reply:
+    """Who stands already changes what they said."""
+    tx = call.tx
+    may_stand(call, poll)
+    election, seat = elections.by_key(tx, poll.subject), seats.seat(tx, call.seat.id)
+    assert seat is not None, "they are in the group"
+    require_eligible(call, poll, election, seat)
     everybody = elections.candidates(tx, election.id)
     mine = own(call, everybody)
-    statement = command.statement
+    statement = statement or (mine.statement if mine else "")
     values = {"stage": Stage.STANDS.value, "statement": statement, **description(seat, election)}
     must_differ(mine and {name: getattr(mine, name) for name in values}, values)
     _must_have_room(everybody, mine)
-    spent, _ = tx.done(poll.group_id, call.seat, ("election.stood",), today(call), call.at)
-    must_have_left(call, STOOD, spent=spent)
+    require_quota(call)
     if mine is None:
         elections.add_candidate(tx, election, seat.number, call.at, **values)
     else:
-        elections.change(tx, mine, **values)
+        is_new = mine.stage in (Stage.NONE, Stage.DECLINED)
+        elections.change(tx, mine, at=call.at if is_new else mine.at, **values)
     record.note(call, "election.stood", poll, {"participant": seat.number}, statement=statement)
     asking.refresh_card(tx, poll)
     return views.stands(poll, statement)
@@ -227,23 +264,19 @@ def _must_have_room(everybody: Iterable[Candidate], mine: Candidate | None) -> N
 def may_withdraw(call: Call[Session], poll: Poll) -> Candidate:
     """Until the vote closes. Raises Refusal."""
     mine = own(call, elections.of_poll(call.tx, poll))
-    if mine is None or mine.stage in (Stage.NONE, Stage.WITHDREW):
+    if mine is None or (mine.stage in (Stage.NONE, Stage.WITHDREW, Stage.DECLINED) and not mine.is_nominated):
         raise Refusal(Text("You do not stand in this election."))
     last = last_poll(call.tx, poll.subject)
+    if mine.is_nominated and last.purpose == elections.VOTE:
+        raise Refusal(Text("You do not stand in this election."))
     if last.ended_at is not None or last.closes_at <= call.at:
         raise Refusal(Text("This election is over."), buttons=(views.details_button(last),))
     return mine
 
 
-def is_running(call: Call[Session], poll: Poll) -> bool:
-    """Of the two polls of an election, only one is suggested."""
-    return poll.ended_at is None
-
-
-def withdraw(call: Call[Session], command: Withdraw) -> Reply:
+def withdraw(call: Call[Session], named: Poll, mine: Candidate) -> Reply:
     """Votes for them pass to the next choice of each voter."""
-    tx, mine = call.tx, may_withdraw(call, command.poll)
-    poll = last_poll(tx, command.poll.subject)
+    tx, poll = call.tx, last_poll(call.tx, named.subject)
     elections.change(tx, mine, stage=Stage.WITHDREW.value)
     record.note(call, "election.withdrew", poll, {"participant": mine.participant})
     asking.refresh_card(tx, poll)
@@ -274,5 +307,8 @@ def needs(call: Call[Session], election: Election) -> Iterable[Need]:
     seat = seats.latest(tx, election.group_id, call.person.id or 0)
     if seat is None or not seat.is_present or seat.role.rank > election.gives.rank:
         return
-    if all(each.participant != seat.number for each in elections.candidates(tx, election.id)):
+    mine = next(
+        (each for each in elections.candidates(tx, election.id) if each.participant == seat.number), None
+    )
+    if mine is None or (mine.stage == Stage.NONE and not mine.is_nominated):
         yield views.can_stand(poll, groups.elsewhere(tx, call.group_or_none, election.group_id))

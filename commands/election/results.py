@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
 from datetime import datetime
 
 from bot.feature import Call, Ending, MembersChanged
@@ -13,13 +14,13 @@ from bot.text import Text
 from bot.text.writer import PlainMarkup, write
 from commands.election import names, views
 from commands.poll.api import asking
-from storage import notices, notifications, record
+from storage import notices, notifications, offices, record
 from storage.db.normalize import likeness
 from storage.groups import places, seats, terms
 from storage.groups.seats import MemberSeat
 from storage.groups.terms import Position
-from storage.polls import about_people, elections
-from storage.polls.elections import Candidate, Election, Stage
+from storage.polls import about_people, elections, office_votes, rolls
+from storage.polls.elections import Candidate, Election, Limit, Stage
 from storage.polls.polls import PollBase
 from storage.session import Session
 
@@ -34,46 +35,84 @@ def poll_ended(call: Call[Session], event: asking.ConsequenceDue) -> None:
     elif event.ending is Ending.PASSED:
         _give_places(call, event, election)
     else:
+        if event.is_quorate:
+            _disqualify_rejected(call, election)
         raise Refusal(Text("Nobody was elected. You can ask again."), buttons=(views.again_button(poll),))
 
 
+def _disqualify_rejected(call: Call[Session], election: Election) -> None:
+    """Stop an appointment from renewing a term that the members refused to renew."""
+    for each in elections.candidates(call.tx, election.id) if _is_for_officers(election) else ():
+        if (
+            each.at_stake
+            and each.option
+            and (seat := seats.last_of(call.tx, election.group_id, each.participant))
+        ):
+            offices.disqualify(call, seat, election.gives, election.until)
+
+
+def _is_for_officers(election: Election) -> bool:
+    return election.gives.rank > Role.MEMBER.rank
+
+
 def _open_vote(call: Call[Session], asked: PollBase, election: Election) -> None:
-    """Where there is a place for everybody who stands, one question decides on all. Else members rank them."""
+    """Open the vote: yes or no on a single candidate, approval if there is a seat for each, and otherwise a ranking."""
     tx = call.tx
     standing = [each for each in elections.candidates(tx, election.id) if each.stands]
     if not standing:
         more = views.again_button(asked, Text("More time"))
         raise Refusal(Text("Nobody stood. Give people more time."), buttons=(more,))
     people = [seat for each in standing if (seat := seats.by_number(tx, election.group_id, each.participant))]
-    closes = names.vote_closes(tx, call.group, asked.opens_at, asked.closes_at, call.at)
-    ending = names.ending(tx, election, closes)
-    limits = [*_crowded(election, people, names.holders(tx, election, but=ending))]
-    to_fill = min(election.places, len(people) - sum(len(theirs) - room for theirs, room in limits))
-    if not to_fill:
-        text = Text("The organisations of all who stood have no place left. You can ask again.")
+    shortest = asking.shortest(tx, election.group_id, asked)
+    closes = names.vote_closes(call.group, asked.opens_at, asked.closes_at, shortest, call.at)
+    staying = names.holders(tx, election, but=names.list_at_stake(tx, election))
+    by_affiliation = [*_crowded(election, people, staying)]
+    to_fill = _count_fillable(election.places, people, by_affiliation)
+    by_stakeholder = _list_stakeholder_limits(call, election, people, closes, to_fill)
+    if not (to_fill := _count_fillable(to_fill, people, by_stakeholder)):
+        text = Text("No candidate fits the seat limits. You can ask again.")
         raise Refusal(text, buttons=(views.again_button(asked),))
-    if is_ranked := len(people) > to_fill:
-        limits += places.too_few(tx, election.group_id, _counted_at(election, closes), people, to_fill)
-    question = views.question([about_people.numbered(seat.number) for seat in people], election)
-    going = ending if election.gives is Role.COORDINATOR else ()
+    is_single = len(people) == 1
+    question = views.question([about_people.numbered(people[0].number)], election)
     try:
-        about_people.must_have_settled(tx, election.group_id, [seat.number for seat in going], call.at)
-        asking.open_binding_poll(
+        asking.open_office_vote(
             call,
-            asked.question if is_ranked else write(question, call.group.reader, PlainMarkup()),
+            write(question, call.group.reader, PlainMarkup()) if is_single else asked.question,
             purpose=elections.VOTE,
             subject=election.key,
-            ranking=[seat.name for seat in people] if is_ranked else (),
-            places=to_fill,
-            limits=limits,
-            lasts=closes - call.at,
             people=[seat.number for seat in people],
+            names=() if is_single else [seat.name for seat in people],
+            seats=to_fill,
+            limits=(*by_affiliation, *by_stakeholder),
+            nominations=asked,
+            lasts=closes - call.at,
         )
     except Refusal as refusal:
         text = Text("The vote could not open. {why} Then ask again.", why=refusal.text)
         raise Refusal(text, buttons=(views.again_button(asked),)) from refusal
     for option, (candidate, seat) in enumerate(zip(standing, people, strict=True), 1):
         elections.change(tx, candidate, option=option, **names.description(seat, election))
+
+
+def _count_fillable(
+    wanted: int, people: Sequence[MemberSeat], limits: Iterable[tuple[list[int], int]]
+) -> int:
+    return min(wanted, len(people) - sum(len(theirs) - room for theirs, room in limits))
+
+
+def _list_stakeholder_limits(
+    call: Call[Session], election: Election, people: Sequence[MemberSeat], closes: datetime, to_fill: int
+) -> list[tuple[list[int], int]]:
+    """List the limits of stakeholder groups that the result could exceed.
+
+    A voter who stands for facilitator or coordinator needs no further seat, even if they were just made an observer.
+    """
+    if _is_for_officers(election):
+        roll = office_votes.make_roll(call.tx, election.group_id, call.at, closes)
+        people = [
+            replace(seat, stakeholder_id=None) if roll.includes(seat.number) else seat for seat in people
+        ]
+    return [*places.too_few(call.tx, election.group_id, counted_at(election, closes), people, to_fill)]
 
 
 def _crowded(
@@ -108,66 +147,58 @@ def _give_places(call: Call[Session], event: asking.ConsequenceDue, election: El
             Text("The term is over already. Begin a new election."),
             buttons=(views.elect_button(poll.group_id),),
         )
-    numbers = [each.participant for each in won]
-    going = [seat for seat in names.ending(tx, election, poll.closes_at) if seat.number not in numbers]
-    try:
-        must_have_room(call, election, numbers)
-    except Refusal as refusal:
-        raise Refusal(refusal.text, buttons=(views.again_button(poll),)) from refusal
     for rank, equals in enumerate(event.behind, len(won) + 1):
         for index in equals:
             elections.change(tx, by_option[index], rank=rank)
     for rank, each in enumerate(won, 1):
         give_place(call, poll, election, each, "election.won")
         elections.change(tx, each, stage=Stage.ELECTED.value, rank=rank, has_place=True)
-    for seat in going:
-        _end_term(
-            call,
-            poll,
-            election,
-            seat,
-            next((each for each in everybody if each.participant == seat.number), None),
-        )
-    call.emit(MembersChanged((*numbers, *(seat.number for seat in going))))
+    going = [each for each in everybody if each.at_stake and each not in won]
+    for each in going:
+        _end_term(call, poll, election, each)
+    room_of = names.room_of_organisations(election, names.holders(tx, election))
+    for each in (by_option[index] for index in event.passed_over):
+        limit = Limit.STAKEHOLDER_GROUP if room_of(each.organisation) else Limit.AFFILIATION
+        elections.change(tx, each, passed_over=limit.value)
+    call.emit(MembersChanged(tuple(each.participant for each in (*won, *going))))
 
 
-def _counted_at(election: Election, at: datetime) -> datetime:
+def counted_at(election: Election, at: datetime) -> datetime:
     """The moment at which free places are counted. The result ends some terms, so those places count as free."""
     return at + terms.SOON if election.gives is Role.MEMBER else at
 
 
-def must_have_room(call: Call[Session], election: Election, participants: Sequence[int]) -> None:
-    """Raises Refusal if a stakeholder group has too few places for them."""
-    held = (seats.by_number(call.tx, election.group_id, number) for number in participants)
-    voting = [(seat, seat.stakeholder_id) for seat in held if seat and seat.votes]
-    places.must_have_room(call.tx, election.group_id, _counted_at(election, call.at), voting)
-
-
 def give_place(
-    call: Call[Session], poll: PollBase, election: Election, candidate: Candidate, entry: str
-) -> None:
-    """Who got a higher role meanwhile keeps that."""
+    call: Call[Session], poll: PollBase, election: Election, candidate: Candidate, kind: str
+) -> int | None:
+    """Give a candidate their seat, unless another vote has given them a higher role.
+
+    Returns:
+        The number of the audit entry, which is of this `kind`, or None if the candidate has left.
+    """
     tx, seat = call.tx, seats.by_number(call.tx, election.group_id, candidate.participant)
     if seat is None:
-        return
-    new = Position(election.gives, election.until, seat.votes or election.gives is Role.MEMBER)
-    record.note(call, entry, poll, {"participant": seat.number, **new.facts}, by=None)
-    elections.settle_place(tx, seat.group_id, seat.number)
+        return None
+    votes = (
+        seat.votes or election.gives is Role.MEMBER or rolls.by_number(tx, poll.id, seat.number) is not None
+    )
+    new = Position(election.gives, election.until, votes)
+    entry = record.note(call, kind, poll, {"participant": seat.number, **new.facts}, by=None)
     if seat.role.rank <= election.gives.rank:
-        terms.give(tx, seat, new, call.at, is_elected=True)
+        offices.change_office(call, seat, new, poll)
         seats.change(tx, seat.id, answered_at=call.at)  # Their inbox tells of the role.
         notifications.wake(tx, seat.person_id, call.at)
+    return entry
 
 
-def _end_term(
-    call: Call[Session], poll: PollBase, election: Election, seat: MemberSeat, candidate: Candidate | None
-) -> None:
-    tx, after = call.tx, Position.after_term(seat)
-    terms.give(tx, seat, after, call.at)
-    elections.settle_place(tx, seat.group_id, seat.number)
-    if candidate is None:
-        elections.add_candidate(tx, election, seat.number, call.at, term_ended=True)
-    else:
+def _end_term(call: Call[Session], poll: PollBase, election: Election, candidate: Candidate) -> None:
+    tx, seat = call.tx, seats.last_of(call.tx, election.group_id, candidate.participant)
+    assert seat is not None, "a membership is never deleted"
+    if _is_for_officers(election):
+        offices.disqualify(call, seat, election.gives, election.until)
+    if offices.end_term(call, seat, election.gives):
         elections.change(tx, candidate, term_ended=True)
-    seq = record.note(call, "election.term-ended", poll, {"participant": seat.number, **after.facts}, by=None)
-    notices.tell(call, seq, seat.name, [seat.person_id])
+        facts = {"participant": seat.number, **Position.after_term(seat).facts}
+        seq = record.note(call, "election.term-ended", poll, facts, by=None)
+        notices.tell(call, seq, seat.name, [seat.person_id])
+    elections.settle_place(tx, seat.group_id, seat.number)

@@ -11,7 +11,7 @@ from bot.blocks import Block, Facts, button
 from bot.boundary import Reply
 from bot.commands import Need
 from bot.endings import changed_since, undo_step
-from bot.feature import Call, MembersChanged
+from bot.feature import Call, MembersChanged, passes
 from bot.people import Group, Role, Stage
 from bot.refusals import Refusal
 from bot.reports import Item, ReportContext
@@ -21,9 +21,10 @@ from bot.text.seat_words import terms_ended
 from commands.election import views
 from commands.election.commands import Release, TermsEnd
 from commands.election.names import last_poll
-from storage import notices, notifications, record
+from storage import notices, notifications, offices, record
 from storage.groups import groups, page, people, places, seats, terms
 from storage.groups.terms import Position
+from storage.offices import Authority
 from storage.polls import elections
 from storage.session import Session
 
@@ -37,11 +38,12 @@ def release(call: Call[Session], command: Release) -> Reply:
         raise Refusal(views.stay(staying), buttons=(views.elect_button(group.id),))
     if not going:
         raise Refusal(Text("No term is over."))
+    # Terms that are at stake end with the election. If there are no others, the first one explains that.
+    going = [seat for seat in going if passes(offices.require_not_party, call, seat)] or going
     before = []
     for seat in going:
         after = Position.after_term(seat)
-        terms.guard(call, seat, after)
-        terms.give(tx, seat, after, call.at)
+        offices.change_office(call, seat, after, Authority.TERM_END)
         seq = _add_entry(call, "member.released", seat.number, after)
         notices.tell(call, seq, seat.name, [seat.person_id])
         was = {"role": seat.role, "votes": seat.votes, "terms": seat.terms}
@@ -59,9 +61,9 @@ def take_back(call: Call[Session], before: Mapping[str, Any]) -> Reply:
             raise changed_since()
         found.append((seat, each))
     for seat, each in found:
-        until = datetime.fromisoformat(each["until"])
-        seats.change(tx, seat.id, term_until=until, **each["was"])
-        _add_entry(call, "member.kept", seat.number, Position(Role(each["was"]["role"]), until))
+        was = Position(Role(each["was"]["role"]), datetime.fromisoformat(each["until"]), each["was"]["votes"])
+        offices.restore_term(call, seat, was, each["was"]["terms"])
+        _add_entry(call, "member.kept", seat.number, was)
         notices.take_back(tx, seat.group_id, each["seq"], call.at)
     page.refresh(tx, call.group.id)
     call.emit(MembersChanged(tuple(seat.number for seat, _ in found)))
@@ -70,7 +72,9 @@ def take_back(call: Call[Session], before: Mapping[str, Any]) -> Reply:
 
 def _add_entry(call: Call[Session], kind: str, number: int, position: Position) -> int:
     about = record.NewThing(call.group.id, f"#{number}")
-    return record.note(call, kind, about, {"participant": number, **position.facts})
+    entry = record.note(call, kind, about, {"participant": number, **position.facts})
+    offices.announce(call, entry)
+    return entry
 
 
 def end(call: Call[Session], command: TermsEnd) -> Reply:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from datetime import datetime
 
 from bot.blocks import Block, Button, Buttons, Entry, Paragraph, State, button
 from bot.boundary import Reply
@@ -20,6 +21,7 @@ from storage.polls.polls import PollBase
 NAMED = 20
 """Names in one sentence. Others are counted."""
 _AGAIN = Text("Ask again")
+NOMINATE = Text("Nominate somebody")
 
 
 def _button(poll: PollBase, label: Words, path: str, **values: str) -> Button:
@@ -42,6 +44,19 @@ def stand_button(poll: PollBase, *, has_stood: bool = False) -> Button:
     return _button(
         poll, Text("Edit statement") if has_stood else Text("Stand"), "election stand", window="yes"
     )
+
+
+def nominate_button(poll: PollBase) -> Button:
+    return _button(poll, NOMINATE, "election stand", who="", window="yes")
+
+
+def decline_button(poll: PollBase) -> Button:
+    return _button(poll, Text("Decline"), "election withdraw")
+
+
+def make_answer_buttons(poll: PollBase) -> tuple[Button, ...]:
+    """Return the buttons that answer a nomination or the offer of a vacant seat."""
+    return _button(poll, Text("Accept"), "election stand"), decline_button(poll)
 
 
 def withdraw_button(poll: PollBase) -> Button:
@@ -95,7 +110,7 @@ def posted(poll: PollBase, election: Election, going: Sequence[MemberSeat]) -> R
 
 
 def question(standing: Sequence[str], election: Election) -> Words:
-    """Where there is a place for everybody."""
+    """Where there is a single candidate."""
     return Text(
         "Do you elect {names} as {role} until {day}?",
         names=listing(*standing),
@@ -124,7 +139,8 @@ def candidates(everybody: Sequence[Candidate], *, with_statements: bool, is_over
 
 def stands(poll: PollBase, statement: str) -> Reply:
     buttons = Buttons((stand_button(poll, has_stood=True), withdraw_button(poll)))
-    return Reply((State(Text("You stand:"), verbatim(poll.question)), Paragraph(said(statement)), buttons))
+    quoted = (Paragraph(said(statement)),) if statement else ()
+    return Reply((State(Text("You stand:"), verbatim(poll.question)), *quoted, buttons))
 
 
 def withdrew(poll: PollBase, back: Sequence[Button]) -> Reply:
@@ -142,39 +158,59 @@ def can_stand(poll: PollBase, elsewhere: str) -> Need:
     )
 
 
+def render_nomination(poll: PollBase, nominator: str, reason: str, elsewhere: str) -> Need:
+    """Render the inbox item that asks a nominee to accept."""
+    text: Words = Text(
+        "{name} has nominated you: {question} Answer by {closes}.",
+        name=who(nominator),
+        question=Bold(sentence(poll.question)),
+        closes=When(poll.closes_at),
+    )
+    return Need(
+        of_group(elsewhere, lines(text, said(reason)) if reason else text),
+        make_answer_buttons(poll),
+        due=poll.closes_at,
+        key=f"{poll.key} nomination",
+        page=poll.short,
+    )
+
+
 # Later
 
 
-def next_in_vote(
-    poll: PollBase, leaver: Candidate, follower: Candidate, equals: Sequence[str], elsewhere: str
+def render_vacancy(
+    poll: PollBase, leaver: Candidate, successor: Candidate, tied: Sequence[str], elsewhere: str
 ) -> Need:
-    """`equals`: the names of all who are next, with the follower."""
-    text = Text(
-        "{who} left a place early. Next in the vote was {name}.",
+    """Render the inbox item that informs coordinators of a vacancy. `tied` names others of the successor's rank."""
+    text: Words = Text(
+        "{who} has vacated a seat. It has been offered to {name}, who was next in the vote.",
         who=who(leaver.name),
-        name=Bold(follower.name),
+        name=Bold(successor.name),
     )
-    if len(equals) > 1:
-        text = Text(
-            "{who} left a place early. Next in the vote, and equal: {names}. {name} stood first.",
-            who=who(leaver.name),
-            names=listing(*equals),
-            name=Bold(follower.name),
+    if tied:
+        tie = Text(
+            "{name} was tied with {names}, and stood first.", name=successor.name, names=listing(*tied)
         )
-    buttons = (
-        _button(poll, Text("Ask {name}", name=follower.name), "election follow", step="ask"),
-        _button(poll, Text("Leave it free"), "election follow", step="free"),
-    )
-    return Need(of_group(elsewhere, text), buttons, key=f"{poll.key} {follower.participant}", page=poll.short)
+        text = lines(text, tie)
+    key = f"{poll.key} {successor.participant}"
+    return Need(of_group(elsewhere, text), (details_button(poll),), key=key, page=poll.short)
 
 
-def asked_to_follow(poll: PollBase, election: Election, elsewhere: str) -> Need:
-    text = Text("A place is free, and you were next in the vote: {place}.", place=Bold(place(election)))
-    buttons = (
-        _button(poll, Text("Accept"), "election follow", step="accept"),
-        _button(poll, Text("Decline"), "election follow", step="decline"),
+def render_offer(poll: PollBase, election: Election, deadline: datetime, elsewhere: str) -> Need:
+    """Render the inbox item that offers a vacant seat."""
+    text = Text(
+        "A seat is vacant, and you were next in the vote: {place}. Answer by {deadline}.",
+        place=Bold(place(election)),
+        deadline=When(deadline),
     )
-    return Need(of_group(elsewhere, text), buttons, names=True, key=f"{poll.key} follow", page=poll.short)
+    return Need(
+        of_group(elsewhere, text),
+        make_answer_buttons(poll),
+        due=deadline,
+        names=True,
+        key=f"{poll.key} offer",
+        page=poll.short,
+    )
 
 
 def stay(coordinators: Sequence[str]) -> Words:

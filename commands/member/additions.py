@@ -21,7 +21,7 @@ from commands.member.changes import WantedSeat
 from commands.member.commands import STAKEHOLDER, Add
 from commands.member.doors import same_names
 from commands.member.views import members as views
-from storage import notifications
+from storage import notifications, offices
 from storage.groups import groups, people, seats, terms
 from storage.groups.seats import MemberSeat
 from storage.groups.terms import Position
@@ -34,6 +34,8 @@ def add(call: Call[Session], command: Add) -> Reply:
         raise malformed("vote", Text("Only a facilitator or coordinator can be without a vote."))
     role = command.who if isinstance(command.who, UserGroup) and command.who.mark else None
     until = terms.wanted_end(command.until, command.role, call.reader.zone, call.at)
+    if role is not None:
+        offices.require_can_appoint(call, command.role)
     if role is not None and until is not None:
         raise malformed("until", Text("Who is a member by a role has no term. Name the people instead."))
     if role is not None and command.stakeholder is None and (call.group.follows or not role.accounts):
@@ -145,13 +147,13 @@ def is_changed(seat: MemberSeat, wish: WantedSeat) -> bool:
     """Whether a member gets a higher role, another term, region or organisation."""
     if seat.until is not None or seat.pending:
         return False
-    is_same = position_of(seat, wish) == Position(seat.role, seat.term_until, seat.votes)
+    is_same = position_of(seat, wish) == Position.of(seat)
     return not is_same or bool(changes.described(seat, wish.region, wish.affiliation))
 
 
 def update(call: Call[Session], seat: MemberSeat, wish: WantedSeat) -> None:
     """Raises Refusal."""
-    if (new := position_of(seat, wish)) != Position(seat.role, seat.term_until, seat.votes):
+    if (new := position_of(seat, wish)) != Position.of(seat):
         changes.give_role(call, seat, new)
     changes.describe(call, seat, changes.described(seat, wish.region, wish.affiliation))
 

@@ -11,14 +11,14 @@ from bot.frozen import frozen
 from bot.people import Arrival, Invitation, Role, Stage
 from bot.record.chain import Canonical
 from commands.member.commands import Gone
-from storage import delegations, notifications, outbox
+from storage import delegations, notifications, offices, outbox
 from storage.groups import links, places, seats, terms
 from storage.groups.groups import Stakeholder
 from storage.groups.seats import MemberSeat
 from storage.groups.terms import Position
 from storage.person import personal_data
 from storage.person.erasure import erase
-from storage.polls import about_people, secret_ballots
+from storage.polls import secret_ballots
 from storage.record import append
 from storage.session import Session
 
@@ -75,6 +75,7 @@ def add_seat(
 ) -> int:
     """A new seat for somebody who has none; `before` is the one that they had. `via`: the user group that they are in,
     where that is why they get it. Returns their number."""
+    offices.require_can_appoint(call, wish.role, before)
     number = before.number if before else seats.next_number(call.tx, call.group.id)
     stakeholder, by = wish.stakeholder, call.seat_or_none
     if before is not None and before.removed and by is not None:
@@ -84,14 +85,13 @@ def add_seat(
     arrival = Arrival.INVITED if invitation else _arrival(call, person_id)
     # Coordinators say whether somebody is who has that name on their list.
     namesake = 0 if arrival is Arrival.INVITED else seats.namesake(call.tx, call.group.id, name)
-    seats.take(
-        call.tx, call.group.id, person_id, number, name, wish.role, call.at, votes=wish.votes,
+    base_role = Role.OBSERVER if wish.role is Role.OBSERVER else Role.MEMBER
+    seat_id = seats.take(
+        call.tx, call.group.id, person_id, number, name, base_role, call.at,
         stakeholder_id=stakeholder.id if stakeholder else None, added_by=by.number if by else 0, pending=pending,
         held_by=wish.held_by, moved_at=moved_at, arrival=arrival.value, namesake=namesake,
-        invitation=invitation.value, term_until=wish.until, terms=int(bool(wish.until)), **described,
+        invitation=invitation.value, **described,
     )  # fmt: skip
-    if wish.until is not None:
-        terms.watch(call.tx, call.group.id, wish.until, call.at)
     if arrival is Arrival.INVITED:
         seats.note_namesakes(call.tx, call.group.id, name, number, call.at)
     facts: dict[str, Canonical] = {
@@ -102,6 +102,9 @@ def add_seat(
     facts |= {} if wish.votes else {"votes": "no"}
     facts |= {"user_group": via} if via else {}
     add_entry(call, "member.added" if by else "member.joined", number, facts, {"name": name, **described})
+    wanted = Position(wish.role, wish.until, wish.votes)
+    if wanted != Position(base_role) and (seat := seats.seat(call.tx, seat_id)):
+        offices.change_office(call, seat, wanted)
     return number
 
 
@@ -125,13 +128,10 @@ def reassign(call: Call[Session], seat: MemberSeat, person_id: int) -> None:
     The previous person is erased if they were in no other group.
 
     Raises:
-        Refusal: The seat is a coordinator's, or has a vote in an open poll about people. Otherwise a coordinator could
-            collect the votes of everyone who has not accepted an invitation.
+        Refusal: See `offices.require_can_hand_over`.
     """
     tx = call.tx
-    terms.guard(call, seat)
-    if call.group.stage is not Stage.FORMING:
-        about_people.must_keep_vote(tx, seat)
+    offices.hand_over(call, seat, person_id)
     delegations.revoke(tx, seat.person_id, call.at)
     secret_ballots.set_final(tx, seat.group_id, seat.id)
     if not links.accounts(tx, seat.person_id):  # A listed name's placeholder is about to be deleted.
@@ -164,10 +164,10 @@ def answer(call: Call[Session], seat: MemberSeat, *, agreed: bool) -> None:
     if agreed:
         new["stakeholder_id"] = seat.asked_id
     if agreed and Role(seat.asked_role).rank > seat.role.rank:
-        terms.give(call.tx, seat, Position(Role(seat.asked_role)), call.at)
+        offices.change_office(call, seat, Position(Role(seat.asked_role)))
     if agreed and seat.stakeholder_id not in (None, seat.asked_id):
         new["moved_at"] = call.at
-    seats.change(call.tx, seat.id, **new)
+    seats.update_voter(call.tx, seat.id, call.at, **new)
     add_entry(call, "member.answered", seat.number, {"state": "agreed" if agreed else "declined"})
 
 
@@ -175,7 +175,7 @@ def move(
     call: Call[Session], seat: MemberSeat, to: Stakeholder, *, pending: bool = False, **more: Any
 ) -> None:
     """To another stakeholder group, or to the first one."""
-    seats.change(call.tx, seat.id, stakeholder_id=to.id, pending=pending, **more)
+    seats.update_voter(call.tx, seat.id, call.at, stakeholder_id=to.id, pending=pending, **more)
     add_entry(
         call, "member.moved", seat.number, {"from": seat.stakeholder, "to": to.name, "state": _state(pending)}
     )
@@ -183,18 +183,13 @@ def move(
 
 def give_role(call: Call[Session], seat: MemberSeat, wanted: Position) -> None:
     """Another role, or another term. Staff, who do not vote, speak for no stakeholder group. Raises Refusal."""
-    terms.guard(call, seat, wanted)
+    offices.change_office(call, seat, wanted)
     new: dict[str, Any] = {} if wanted.votes else {"stakeholder_id": None, "asked_role": "", "asked_id": None}
     if seat.person_id != call.person.id:
         new["answered_at"] = call.at
         notifications.wake(call.tx, seat.person_id, call.at)
     if new:
-        seats.change(call.tx, seat.id, **new)
-    terms.give(call.tx, seat, wanted, call.at)
-    facts: dict[str, Canonical] = {**wanted.facts, "state": _state(seat.pending)}
-    if wanted.votes is not seat.votes:
-        facts["votes"] = "yes" if wanted.votes else "no"
-    add_entry(call, "member.role", seat.number, facts)
+        seats.update_voter(call.tx, seat.id, call.at, **new)
 
 
 def must_have_room(call: Call[Session], coming: Iterable[tuple[MemberSeat | None, WantedSeat]]) -> None:
@@ -216,20 +211,27 @@ def described(seat: MemberSeat, region: str, affiliation: str) -> dict[str, str]
     return {name: value for name, value in values.items() if value and value != getattr(seat, name)}
 
 
+def require_can_describe(call: Call[Session], seat: MemberSeat, new: Mapping[str, str]) -> None:
+    """Check that the caller is not changing a candidate's affiliation, which decides whether they fit a seat limit."""
+    if "affiliation" in new and seat.person_id != call.person.id:
+        offices.require_not_party(call, seat)
+
+
 def describe(call: Call[Session], seat: MemberSeat, new: Mapping[str, str]) -> None:
     if new:
-        seats.change(call.tx, seat.id, **new)
+        require_can_describe(call, seat, new)
+        seats.update_voter(call.tx, seat.id, call.at, **new)
         add_entry(call, "member.described", seat.number, personal=new)
 
 
 def end(call: Call[Session], seat: MemberSeat, reason: str = "", *, until_gone: timedelta = _NOW) -> int:
     """They leave, or a coordinator removes them. Other features hear of it after `until_gone`, and pass on their
     actions and turns. Returns the number of the entry. Raises Refusal."""
-    terms.guard(call, seat)
+    offices.require_can_remove(call, seat)
     removed = seat.person_id != call.person.id
-    seats.end(call.tx, seat.id, call.at, removed=removed)
     kind = "member.removed" if removed else "member.left"
     entry = add_entry(call, kind, seat.number, personal={"reason": reason})
+    offices.end_membership(call, seat, entry, removed=removed)
     if until_gone:
         outbox.add_timer(call.tx, Gone.path, str(seat.id), call.at + until_gone)
     else:

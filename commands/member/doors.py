@@ -26,7 +26,7 @@ from commands.member.commands import Admit, Confirm
 from commands.member.lookup import address_of, seat_of
 from commands.member.views import doors as views
 from commands.member.views import members as member_views
-from storage import notifications
+from storage import notifications, offices
 from storage.groups import groups, links, people, places, seats, terms
 from storage.groups.groups import Membership
 from storage.groups.seats import MemberSeat
@@ -155,7 +155,8 @@ def _give_seat(call: Call[Session], seat: MemberSeat) -> Reply:
     listed = listed_as(call, seat)
     if listed is None:
         raise Refusal(Text("Nobody on your list is called {name}.", name=seat.name))
-    terms.guard(call, seat)
+    offices.require_can_remove(call, seat)
+    offices.require_not_party(call, seat)  # Also the caller's own: a vote knows them by this membership.
     seats.end(call.tx, seat.id, call.at)
     changes.claim_seat(call, listed, seat.person_id, seat.number)
     call.emit(SeatGiven(seat.number, listed.number))

@@ -7,8 +7,8 @@ from bot.boundary import Reply
 from bot.feature import Call, MemberLeft, SeatGiven
 from commands.place.commands import Renamed
 from commands.place.handlers import within
-from storage import addresses
-from storage.groups import people, seats, terms
+from storage import addresses, offices
+from storage.groups import people, seats
 from storage.person import merge_people
 from storage.session import Session
 
@@ -36,7 +36,7 @@ def _join(call: Call[Session], first: int, second: int) -> None:
         assert own is not None, "one of two seats"
         there = within(call, seat.group_id)
         seats.end(tx, seat.id, there.at)
-        terms.carry_over(tx, seat, own)
+        offices.merge_offices(there, seat, own)
         there.emit(SeatGiven(seat.number, own.number))
         there.emit(MemberLeft(seat.number))
     merge_people.absorb(tx, first, second)

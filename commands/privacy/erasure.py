@@ -16,7 +16,7 @@ from bot.text.writer import PlainMarkup, write
 from commands.privacy import views
 from commands.privacy.commands import Anonymize, Erase
 from commands.privacy.show import was_erased
-from storage import delegations, record
+from storage import delegations, offices, record
 from storage.db.normalize import folded
 from storage.groups import groups, people, seats, terms
 from storage.groups.seats import MemberSeat
@@ -147,8 +147,8 @@ def _leave_group(call: Call[Session], part: Part, seat: MemberSeat | None, *, is
     about = {"participant": by}
     if seat is not None:
         there.emit(MemberGone(by))
-        seats.end(tx, seat.id, at)
-        record.append(tx, group.id, LEFT, at, by=author, subject=f"#{by}", facts=about)
+        entry = record.append(tx, group.id, LEFT, at, by=author, subject=f"#{by}", facts=about)
+        offices.end_membership(there, seat, entry)
         there.emit(MemberLeft(by))
     record.append(tx, group.id, ERASED, at, by=author, subject=f"#{by}", facts=about)
 

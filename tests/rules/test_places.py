@@ -45,7 +45,7 @@ def counted(ballots: str, drawn: tuple[int, ...] = (), **rules: Any) -> Elected:
 def test_one_too_many_is_passed_over(counting: Counting) -> None:
     ballots = "9*A>B>C>D>E 7*B>A>C>D>E 6*C>A>B>D>E 2*D>E E>D"
     found = counted(ballots, counting=counting, limits="1+2+3:2")
-    assert (letters(found.winners), letters(found.others)) == ("ABD", "EC")
+    assert (letters(found.winners), letters(found.others)) == ("ABD", "CE"), "the order ignores the limit"
     assert letters(counted(ballots, counting=counting, limits="1+2+3+4:1").winners) == "AE"
     assert letters(counted(ballots, counting=counting, withdrawn="1 2 3").winners) == "DE"
 

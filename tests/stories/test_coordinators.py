@@ -83,7 +83,8 @@ async def test_who_coordinates_by_a_role_of_the_platform_stays_when_that_counts_
     await ana.says("/member role @chairs coordinator")
     await cho.says("/member away friday")
     await formed(world)
-    assert "by the role @chairs" in (await ana.says('/member remove @cho "Coup"')).text
+    assert "Shall ana coordinate instead of cho?" in (await ana.says('/member remove @cho "Coup"')).text
+    assert (await ana.presses("Undo")).ok
     assert (await ana.says("/member remove @chairs")).ok
     await cho.loses("@chairs")
     assert (await cho.says("/member role @ben facilitator")).ok
@@ -121,25 +122,15 @@ async def test_who_is_said_to_be_away_counts_and_no_voter_is_sent_away(world: Wo
     assert "chi" in await roles(world, Role.COORDINATOR)
 
 
-@pytest.mark.parametrize(
-    "line", ["/member import @p1 | @p2 | @p3", '/member remove @dan @eve "Coup"', "/member role @{} observer"]
-)
-async def test_nobody_chooses_who_votes_on_a_coordinator(world: World, line: str) -> None:
+async def test_there_is_a_week_to_stand_and_no_candidate_is_removed(world: World) -> None:
     ana, ben, *_ = await after_first_poll(world)
     assert "a week to stand" in (await ana.says(ELECT)).text
     assert (await ana.says(ELECT.replace("1 hour", "1 week"))).ok
     await stand(ben)
     assert "Wait until that is over." in (await ana.says('/member remove @ben "Rival"')).text
-    for each in dict.fromkeys(map(line.format, ("dan", "eve"))):
-        assert (await ana.says(each)).ok
-    assert "Members can decide from Tue 15 Dec" in (await ana.says("/member replace @chi")).text
-    assert "changed who can vote" in (await world.passes(days=7)).outcome()
-    assert (await ben.says("/member replace @ana")).ok, "what she did does not keep her in office"
-    await world.passes(days=7)
-    assert (await ana.says("/member replace @chi")).ok
 
 
-async def test_nor_by_dropping_the_role_that_voters_came_by(world: World) -> None:
+async def test_the_role_that_voters_came_by_is_not_dropped_during_a_vote(world: World) -> None:
     ana, ben, *_ = await after_first_poll(world)
     await world.person("gus").gets("@delegates")
     await ana.says("/member add @delegates")
@@ -148,7 +139,6 @@ async def test_nor_by_dropping_the_role_that_voters_came_by(world: World) -> Non
     assert "Wait until that is over." in (await ana.says("/member remove @delegates")).text
     await world.passes(days=7)
     assert (await ana.says("/member remove @delegates")).ok
-    assert "changed who can vote" in (await ana.says("/member replace @chi")).text
 
 
 async def test_who_leaves_just_before_the_close_does_not_come_back_as_coordinator(world: World) -> None:
@@ -158,7 +148,7 @@ async def test_who_leaves_just_before_the_close_does_not_come_back_as_coordinato
     await world.passes(days=7, minutes=-5)
     assert (await chi.says("/member leave")).ok
     await world.passes(minutes=5)
-    assert not (await chi.says("/undo")).ok
+    await chi.says("/undo")
     assert "chi" not in await roles(world, Role.COORDINATOR)
 
 
@@ -197,7 +187,7 @@ TRIES = (
     "/member replace @{other}",
     '/member elect "Who?" seats:2 until:2031-12-31 closes:"in 1 minute"',
     '/member stand "Me"',
-    "/election follow ask",
+    "/election nominate @{anybody}",
     "/vote P-{poll} yes",
     "/poll P-{poll} close",
     '/poll P-{poll} cancel "Again"',

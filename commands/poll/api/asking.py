@@ -12,16 +12,17 @@ from string import ascii_uppercase
 from typing import Final
 
 from bot.boundary import Reply
+from bot.charters import Terms
 from bot.feature import Call
 from bot.frozen import frozen
 from bot.refusals import Refusal
 from bot.text import Text
 from commands.poll.asking import calls, group_rules
-from commands.poll.asking.budgets import must_have_poll_left
+from commands.poll.asking.budgets import must_have_poll_left, require_daily_quota
 from commands.poll.asking.changes import keep_open_for_edit, leave_time, may_amend, reword_part
 from commands.poll.asking.charter_limits import bounds_of
 from commands.poll.asking.opening import must_be_new, open_for, rules_of_calls
-from commands.poll.asking.validate import draft
+from commands.poll.asking.validate import Draft, draft
 from commands.poll.commands import Call as CallForConsensus
 from commands.poll.commands import Open
 from commands.poll.details import seats_of
@@ -31,12 +32,13 @@ from commands.poll.rules.methods import Form, Method
 from commands.poll.rules.options import BadOptions, check_options
 from commands.poll.rules.scores import LEVELS, marks_of
 from commands.poll.rules.slots import is_day, moment, stamp_of
-from commands.poll.rules.terms import Counting, read_rules
+from commands.poll.rules.terms import Counting, Rules, read_rules
 from commands.poll.rules.verdict import Case
 from commands.poll.values import CARD, ChangeKind, ConsequenceDue, PollReopened, State
 from commands.poll.views import card
 from storage import outbox
-from storage.polls import about_people, ballots, polls
+from storage.groups import voter_history
+from storage.polls import about_people, ballots, charters, polls
 from storage.polls.polls import Poll, PollBase
 from storage.session import Session
 
@@ -56,7 +58,9 @@ __all__ = [
     "must_be_open",
     "must_have_poll_left",
     "open_binding_poll",
+    "open_office_vote",
     "refresh_card",
+    "require_daily_quota",
     "reword_part",
     "shortest",
     "was_undone",
@@ -78,59 +82,109 @@ def open_binding_poll(
     text: str = "",
     kind: str = "",
     ranking: Sequence[str] = (),
-    people: Sequence[int] = (),
-    places: int = 1,
-    limits: Iterable[tuple[Sequence[int], int]] = (),
     lasts: timedelta | None = None,
     needs_half: bool = False,
 ) -> Poll:
     """Opens a poll with a consequence, in the name of `call.seat`. When it is over, `ConsequenceDue` is told, with the
     poll that has this `purpose` and `subject`. Raises Refusal, before it writes.
 
-    People answer yes or no, or rank the answers of `ranking` for so many `places`. Each of the `limits` has answers,
-    by index, and how many of them win at most.
+    People answer yes or no, or rank the answers of `ranking`.
 
     Nobody can edit it or close it early. It `lasts` a week, and never less than the rules ask.
-
-    A question about `people`, by their numbers, is a vote that nobody can block. It is secret where the rules allow
-    that. A ranking has the name of each of them. Else the question has `about_people.numbered` for their names.
     """
-    wording = question if people and not ranking else ""
-    question = about_people.with_names(call.tx, call.group.id, wording) or question
     terms = bounds_of(call.tx, call.group.id, kind, []).terms
-    can_hide = terms.visibility in ("", "secret") and not terms.cap and (ranking or not terms.group_threshold)
-    ask = Open(question=question, text=text, kind=kind, secret=bool(people and can_hide))
-    if people:
-        ask = replace(ask, method=Method.VOTE)
-    if lasts is not None:
-        ask = replace(ask, closes=call.at + max(lasts, terms.minimum or lasts))
-    if ranking:
-        if len(ranking) > MOST_RANKED:
-            raise Refusal(Text("A ranking has room for {most}.", most=MOST_RANKED))
-        is_own = terms.counting == Counting.SCOTTISH_STV or (places == 1 and terms.counting == Counting.IRV)
-        counting = Counting(terms.counting) if is_own else Counting.SCHULZE
-        options = tuple(_as_answers(ranking) if people else ranking)
-        ask = replace(ask, options=options, method=Method.RANKED, rule=counting, seats=places)
-    ready = draft(call, ask, decides=True)
+    ask = Open(question=question, text=text, kind=kind, secret=False, closes=_find_close(call, terms, lasts))
+    ready = draft(call, _as_ranking(ask, terms, ranking, 1) if ranking else ask, decides=True)
     rules = read_rules(ready.poll.rules)
-    written = (f"{'+'.join(str(each + 1) for each in answers)}:{most}" for answers, most in limits)
-    rules = replace(rules, limits=" ".join(written))
-    if needs_half and not people:  # A quorum goes by the roll, and a coordinator can lengthen that.
+    if needs_half:
         rules = replace(rules, quorum=max(rules.quorum, Fraction(1, 2)))
-    values = {
-        "purpose": purpose,
-        "subject": subject,
-        "people": " ".join(map(str, people)),
-        "wording": wording,
-        "needs_half": needs_half,
-        "rules": json.dumps(rules.to_json()),
-    }
-    return open_for(call, replace(ready, poll=ready.poll.model_copy(update=values)))
+    return _open(call, ready, rules, purpose=purpose, subject=subject, needs_half=needs_half)
 
 
-def shortest(tx: Session, group_id: int) -> timedelta:
-    """How long the group's rules keep a poll open at least."""
-    return bounds_of(tx, group_id, "", []).terms.minimum or timedelta()
+def open_office_vote(
+    call: Call[Session],
+    question: str,
+    *,
+    purpose: str,
+    subject: str,
+    people: Sequence[int],
+    names: Sequence[str] = (),
+    seats: int = 1,
+    limits: Iterable[tuple[Sequence[int], int]] = (),
+    nominations: PollBase | None = None,
+    lasts: timedelta | None = None,
+    needs_half: bool = False,
+) -> Poll:
+    """Open an election or a recall, as a binding poll with the roll of `storage.polls.office_votes.make_roll`.
+
+    It is always a vote, so that no single objection blocks it, and secret where the charter allows.
+
+    Args:
+        call: The proposer, in the group.
+        question: The question. Without `names`, it has `about_people.numbered` in place of each name.
+        purpose: What `ConsequenceDue` reports the result for.
+        subject: What the feature needs to carry out the result.
+        people: The participants whom it is about, in the order of `names`.
+        names: The candidates. Voters rank them, or approve them one by one if there is a seat for each. Empty for a
+            yes or no question.
+        seats: How many are elected.
+        limits: Sets of candidates, by index, with the most seats that each set can win.
+        nominations: The call for nominations, whose charter applies even if the group has adopted another since.
+            Without one, the charter of the record date applies.
+        lasts: How long it is open if not a week. The charter's minimum comes first.
+        needs_half: Whether half of the roll must vote, whatever the charter says.
+
+    Raises:
+        Refusal: The charter does not allow the vote on this roll. Nothing has been written.
+    """
+    charter = (
+        charters.get_for_poll(call.tx, nominations.id)
+        if nominations
+        else charters.find_in_force_at(call.tx, call.group.id, call.at - voter_history.RECORD_PERIOD)
+    )
+    terms = bounds_of(call.tx, call.group.id, "", [], charter).terms
+    is_ranked, wording = len(names) > seats, "" if names else question
+    ask = Open(
+        question=about_people.with_names(call.tx, call.group.id, wording) or question,
+        method=Method.VOTE,
+        secret=terms.visibility in ("", "secret")
+        and not terms.cap
+        and (is_ranked or not terms.group_threshold),
+        closes=_find_close(call, terms, lasts),
+    )
+    if is_ranked:
+        ask = _as_ranking(ask, terms, _as_answers(names), seats)
+    ready = draft(call, ask, decides=True, charter=charter, for_office=True)
+    written = (f"{'+'.join(str(each + 1) for each in answers)}:{most}" for answers, most in limits)
+    rules = replace(read_rules(ready.poll.rules), limits=" ".join(written), unanswered=False)
+    values: dict[str, object] = {"people": " ".join(map(str, people)), "wording": wording}
+    if names and not is_ranked:
+        rules = replace(rules, method=Method.APPROVAL, confirms=True)
+        values |= {"method": rules.method.value, "options": tuple(_as_answers(names))}
+    return _open(call, ready, rules, purpose=purpose, subject=subject, needs_half=needs_half, **values)
+
+
+def _find_close(call: Call[Session], terms: Terms, lasts: timedelta | None) -> datetime | None:
+    return None if lasts is None else call.at + max(lasts, terms.minimum or lasts)
+
+
+def _as_ranking(ask: Open, terms: Terms, options: Sequence[str], seats: int) -> Open:
+    if len(options) > MOST_RANKED:
+        raise Refusal(Text("A ranking has room for {most}.", most=MOST_RANKED))
+    is_own = terms.counting == Counting.SCOTTISH_STV or (seats == 1 and terms.counting == Counting.IRV)
+    counting = Counting(terms.counting) if is_own else Counting.SCHULZE
+    return replace(ask, options=tuple(options), method=Method.RANKED, rule=counting, seats=seats)
+
+
+def _open(call: Call[Session], ready: Draft, rules: Rules, **values: object) -> Poll:
+    poll = ready.poll.model_copy(update={**values, "rules": json.dumps(rules.to_json())})
+    return open_for(call, replace(ready, poll=poll))
+
+
+def shortest(tx: Session, group_id: int, like: PollBase | None = None) -> timedelta:
+    """How long the group's rules keep a poll open at least: those in force, or those of the poll `like`."""
+    charter = charters.get_for_poll(tx, like.id) if like else None
+    return bounds_of(tx, group_id, "", [], charter).terms.minimum or timedelta()
 
 
 def ask_for_names(

@@ -35,6 +35,11 @@ POSTED = Budget(
 )
 
 
+def require_daily_quota(call: Call[Session]) -> None:
+    """Check the only quota that applies to a vote about an office: other polls must not be able to block one."""
+    must_have_left(call, POSTED, button(Text("Show polls"), "poll list", call.group.id))
+
+
 def must_have_poll_left(call: Call[Session]) -> None:
     """Raises Refusal for somebody who has asked enough, and where the group has."""
     tx, group_id = call.tx, call.group.id
@@ -45,4 +50,4 @@ def must_have_poll_left(call: Call[Session]) -> None:
         )
         raise Refusal(text, buttons=(show,))
     must_have_left(call, OPEN, show, spent=len(polls.not_over(tx, group_id, call.seat.number)))
-    must_have_left(call, POSTED, show)
+    require_daily_quota(call)

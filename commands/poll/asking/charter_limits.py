@@ -104,9 +104,11 @@ def terms_of(tx: Session, poll: PollBase) -> Terms:
     return read_charter(poll_charter.rules).of(poll_charter.kind)
 
 
-def bounds_of(tx: Session, group_id: int, kind: str, faults: list[Fault]) -> Bounds:
-    """The charter in force. A kind of poll that it does not know is a fault."""
-    stored = charters.in_force(tx, group_id)
+def bounds_of(
+    tx: Session, group_id: int, kind: str, faults: list[Fault], stored: StoredCharter | None = None
+) -> Bounds:
+    """The charter in force, or the one that is `stored`. A kind of poll that it does not know is a fault."""
+    stored = stored or charters.in_force(tx, group_id)
     charter = read_charter(stored.rules)
     if kind and kind not in charter.kinds:
         text = Text("Your rules know no kinds of polls. Leave it out.")

@@ -12,7 +12,7 @@ from bot.refusals import Refusal, malformed, not_found
 from bot.text import Bold, Text
 from bot.text.phrases import of_group
 from commands.poll.commands import Handover
-from commands.poll.managing import add_entry, may_change
+from commands.poll.managing import add_entry, may_change, require_not_about_office
 from commands.poll.results.declaring import why_not_neutral
 from commands.poll.values import State
 from commands.poll.views import conflicts
@@ -21,12 +21,19 @@ from storage import notifications
 from storage.groups import groups, interests, seats
 from storage.groups.seats import MemberSeat
 from storage.polls import polls
+from storage.polls.polls import Poll
 from storage.session import Session
+
+
+def require_can_hand_over(call: Call[Session], poll: Poll) -> None:
+    """Check that the caller can pass a poll to another facilitator."""
+    may_change(call, poll)
+    require_not_about_office(poll)
 
 
 def hand_over(call: Call[Session], command: Handover) -> Reply:
     poll, tx = command.poll, call.tx
-    may_change(call, poll)
+    require_can_hand_over(call, poll)
     taker, number = _taker(call, command), call.seat.number
     handovers = interests.handovers(tx, poll.id)
     if handovers and (handovers[-1][0], handovers[-1][2]) == (number, taker.number):

@@ -48,6 +48,7 @@ from storage.polls import (
     about_people,
     charters,
     looks,
+    office_votes,
     parts,
     polls,
     readings,
@@ -228,9 +229,13 @@ def open_now(call: Call[Session], poll: Poll, roll: tuple[RollSize, ...], by: in
     if rules.turnout > roll_total(roll).seats:  # Who sent the others away gets advice only.
         polls.change(tx, poll.id, binding=False)
     values = {"state": State.OPEN.value, "roll": roll_as_json(roll), "opens_at": at, "closes_at": closes_at}
-    values["marks"] = str(KeptPlaces(marks.unmet(tx, group_id))) if roll else ""
+    office_roll = office_votes.make_roll(tx, group_id, at, closes_at) if poll.people else None
+    unmet = office_roll.reserved if office_roll else marks.unmet(tx, group_id)
+    values["marks"] = str(KeptPlaces(unmet)) if roll else ""
     polls.change(tx, poll.id, rules=json.dumps(rules.to_json()), **values)
-    if roll:
+    if office_roll:
+        office_votes.freeze_roll(tx, poll.id, office_roll)
+    elif roll:
         rolls.freeze(tx, poll.id, group_id, at, closes_at)
     substitutes = add_substitutes(call, poll, roll)
     if poll.visibility == Visibility.SECRET:
@@ -244,6 +249,9 @@ def open_now(call: Call[Session], poll: Poll, roll: tuple[RollSize, ...], by: in
         outbox.post_card(tx, CARD, poll.key, home, at)
     if roll:
         notifications.wake_email_members(tx, group_id, at)
+    for voter in office_roll.voters if office_roll else ():
+        if not voter.has_vote_now:  # They have no other reason to look.
+            notifications.wake(tx, voter.person_id, at, urgent=True)
     if poll.parts:
         parts.follow(tx, poll.id)
     language = people.group_of(tx, group_id).language

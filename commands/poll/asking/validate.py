@@ -30,7 +30,8 @@ from commands.poll.rules.slots import moment
 from commands.poll.rules.terms import RollSize, Rules, roll_total
 from commands.poll.rules.thresholds import BadFraction, Threshold
 from commands.poll.values import Reasons, State, Visibility
-from commands.poll.voting.eligibility import roll_now
+from commands.poll.voting.eligibility import count_office_roll, roll_now
+from storage.polls.charters import StoredCharter
 from storage.polls.polls import Poll, to_everybody
 from storage.polls.readings import Asked
 from storage.session import Session
@@ -52,15 +53,25 @@ class Draft:
     parts: tuple[PartText, ...] = ()
 
 
-def draft(call: Call[Session], command: Open, *, decides: bool = False) -> Draft:
-    """Raises Refusal with everything that is wrong with what was asked. `decides`: it has a
-    consequence. So it binds, votes alone decide it, and its feature says how a ranking is counted."""
+def draft(
+    call: Call[Session],
+    command: Open,
+    *,
+    decides: bool = False,
+    charter: StoredCharter | None = None,
+    for_office: bool = False,
+) -> Draft:
+    """Raises Refusal with everything that is wrong with what was asked.
+
+    `decides`: it has a consequence. So it binds, votes alone decide it, and its feature says how a ranking is counted.
+    `charter`: the rules, if not those in force. `for_office`: it has the roll of a vote about an office.
+    """
     if command.method is Method.NAMES and not decides:
         elect = button(Text("New election"), "election open", call.group.id)
         raise Refusal(Text("To ask who stands, begin an election."), buttons=(elect,))
     faults: list[Fault] = []
     command = _simplified(call, command, faults)
-    bounds = charter_limits.bounds_of(call.tx, call.group.id, command.kind, faults)
+    bounds = charter_limits.bounds_of(call.tx, call.group.id, command.kind, faults, charter)
     if decides and command.rule:
         bounds = replace(bounds, terms=replace(bounds.terms, counting="", ratio=""))
     if is_check_in(command):  # It decides nothing, so the rules for decisions do not hold.
@@ -100,7 +111,7 @@ def draft(call: Call[Session], command: Open, *, decides: bool = False) -> Draft
         rules = replace(rules, secret=True, publish=command.publish)
     roll: tuple[RollSize, ...] = ()
     if not to_everybody(method):
-        roll = roll_now(call.tx, call.group.id, opens_at, closes_at)
+        roll = (count_office_roll if for_office else roll_now)(call.tx, call.group.id, opens_at, closes_at)
         _check_roll(rules, roll, bounds if base else None, binding=binding)
     poll = Poll(
         key=call.key(),

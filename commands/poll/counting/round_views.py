@@ -37,11 +37,7 @@ def shown(election: Election, rounds: Iterable[Round]) -> Iterator[Block]:
                 yield from _stage(election, one, elected)
                 elected.update(one.elected)
             case Pairs():
-                yield Heading(Text("Pair by pair"))
-                yield _table(
-                    (Text("Pair"), Text("For"), Text("Against")),
-                    ((_pair(election, duel), duel.votes, duel.against) for duel in one.duels()),
-                )
+                yield from render_pairs(election, one.duels())
             case Paths():
                 yield Heading(Text("Strongest paths"))
                 yield _table((Text("Path"), Text("Strength"), Text("Back")), _paths(election, one))
@@ -73,6 +69,15 @@ def shown(election: Election, rounds: Iterable[Round]) -> Iterator[Block]:
                 yield from _standards(one)
             case _:
                 assert_never(one)
+
+
+def render_pairs(election: Election, duels: Iterable[Duel]) -> Iterator[Block]:
+    """Render the table of pairwise results."""
+    yield Heading(Text("Pair by pair"))
+    yield _table(
+        (Text("Pair"), Text("For"), Text("Against")),
+        ((_pair(election, duel), duel.votes, duel.against) for duel in duels),
+    )
 
 
 def _table(head: tuple[Words, ...], rows: Iterable[tuple[Arg, ...]]) -> Table:

@@ -18,9 +18,10 @@ from bot.text.phrases import of_group
 from commands.poll.managing import add_entry
 from commands.poll.results import result_json
 from commands.poll.results.outcome import failure_of
+from commands.poll.rules.methods import Method
 from commands.poll.rules.options import place
 from commands.poll.rules.terms import read_rules
-from commands.poll.values import ConsequenceDue
+from commands.poll.values import ConsequenceDue, State
 from commands.poll.views.words import button
 from storage import news, notifications
 from storage.groups import groups, people, seats
@@ -52,22 +53,35 @@ def carry_out(call: Call[Session], poll_key: str, ending: Ending) -> None:
         for seat in seats.facilitators(tx, poll.group_id):
             notifications.wake(tx, seat.person_id, call.at)
         return
-    winners, behind = list[int](), list[tuple[int, ...]]()
-    if ending is Ending.PASSED and poll.options:
-        verdict = result_json.read(poll.result).verdict
-        winners = [place(pick) - 1 for pick, _ in verdict.answers[: verdict.winners]]
-        for pick, _ in verdict.answers[verdict.winners :]:
-            behind.append((*(behind.pop() if pick in verdict.equal else ()), place(pick) - 1))
     asker = seats.last_of(tx, poll.group_id, poll.opener)
     there = replace(call, group_or_none=people.group_of(tx, poll.group_id), seat_or_none=asker)
     try:
-        there.emit(ConsequenceDue(poll, ending, tuple(winners), tuple(behind)))
+        there.emit(_make_event(poll, ending))
     except Refusal as refusal:
         failure = pack_reply(Reply((Paragraph(refusal.text), Buttons(refusal.buttons))))
         polls.change(tx, poll.id, failure=failure, failed_at=call.at)
         add_entry(there, poll, "poll.not-done", None)
         for person_id in _told(tx, poll):
             notifications.wake(tx, person_id, call.at, urgent=True)
+
+
+def _make_event(poll: Poll, ending: Ending) -> ConsequenceDue:
+    if poll.state != State.CLOSED or not poll.result:
+        return ConsequenceDue(poll, ending)
+    result = result_json.read(poll.result)
+    verdict = result.verdict
+    event = ConsequenceDue(poll, ending, is_quorate=not (verdict.no_result or result.too_few_decide))
+    if ending is not Ending.PASSED or not poll.options:
+        return event
+    behind: list[tuple[int, ...]] = []
+    for pick, _ in verdict.answers[verdict.winners :] if result.method is Method.RANKED else ():
+        behind.append((*(behind.pop() if pick in verdict.equal else ()), place(pick) - 1))
+    return replace(
+        event,
+        winners=tuple(place(pick) - 1 for pick, _ in verdict.answers[: verdict.winners]),
+        passed_over=tuple(place(pick) - 1 for pick in verdict.passed_over),
+        behind=tuple(behind),
+    )
 
 
 def _told(tx: Session, poll: PollBase) -> list[int]:

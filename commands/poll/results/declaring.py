@@ -110,6 +110,8 @@ def why_not_neutral(
     person who asked may declare the outcome where the rules say so."""
     if poll.opener == participant and not (declaring and terms_of(tx, poll).asker_declares):
         return Text("You asked the question.")
+    if participant in poll.participants:
+        return Text("The vote is about you.")
     if participant in interests.declared(tx, poll.id):
         return Text("You declared an interest.")
     if any(each.number == participant for each in alternates.recusals(tx, poll.id)):

@@ -5,6 +5,8 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
+from datetime import timedelta
+from hashlib import sha256
 from typing import Any
 
 from bot.boundary import Form, Reply
@@ -15,9 +17,10 @@ from bot.record.draw import key_of, order
 from bot.record.sources import announcing, are_numbers, read_sources
 from bot.refusals import Refusal, malformed
 from bot.text import Text, listing
-from commands.poll.commands import Draw
+from bot.text.catalog import translate
+from commands.poll.commands import BreakTie, Draw
 from commands.poll.details import ballots_of, details_of, rules_of
-from commands.poll.managing import add_entry
+from commands.poll.managing import add_entry, is_party, require_impartial
 from commands.poll.results import consequences, result_json
 from commands.poll.rules.draws import after_draw, to_draw
 from commands.poll.rules.methods import Method
@@ -26,13 +29,16 @@ from commands.poll.rules.totals import rankings
 from commands.poll.values import DRAW, State
 from commands.poll.views import answers, draws
 from storage import outbox
-from storage.groups import groups
+from storage.groups import groups, people, seats
 from storage.polls import about_people, polls, ties
 from storage.polls.polls import Poll
 from storage.polls.ties import PollTie
 from storage.session import Session
 
 MOST_NEEDS = 10
+TIEBREAK_PERIOD = timedelta(days=14)
+"""How long facilitators have to break the tie of an election. After that the bot draws."""
+AUTOMATIC_DRAW = Text("a random number from Convenor")
 
 
 def keep_tie(tx: Session, poll: Poll, result: Result) -> None:
@@ -42,6 +48,8 @@ def keep_tie(tx: Session, poll: Poll, result: Result) -> None:
     if drawn:
         ranked = rules.method is Method.RANKED
         ties.keep(tx, poll, drawn, rankings(rules, ballots_of(tx, poll, rules)) if ranked else ())
+        if poll.people:
+            outbox.add_timer(tx, BreakTie.path, poll.key, poll.closes_at + TIEBREAK_PERIOD)
 
 
 def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
@@ -63,6 +71,7 @@ def open_tie(call: Call[Session], poll: Poll) -> PollTie:
         raise Refusal(Text("This poll has no tie to break."))
     if tie.taken:
         raise Refusal(Text("This tie is broken already."))
+    require_impartial(call, poll)
     return tie
 
 
@@ -73,8 +82,30 @@ def draw(call: Call[Session], command: Draw) -> Reply:
         example = Text("EuroMillions of friday")
         raise malformed("sources", Text("Name at least one source, such as {example}.", example=example))
     if are_numbers(sources, tie.sources, announcing(f"/poll {poll.short} draw")):
-        return _draw(call, poll, tie, sources)
+        _draw(call, poll, tie, sources, call.seat.number)
+        drawn = polls.by_key(call.tx, poll.group_id, poll.key)
+        assert drawn is not None, "a poll that was just there"
+        return Reply(answers.ended(details_of(call.tx, drawn, call.group)))
     return _announce(call, poll, tie, sources)
+
+
+def break_overdue_tie(call: Call[Session], command: BreakTie) -> Reply:
+    """Draw lots for an election whose tie nobody has broken, so that inaction keeps nobody in office."""
+    poll = command.poll
+    tie = ties.of(call.tx, poll.id)
+    if tie is not None and not tie.taken:
+        seed = int(sha256(call.chance().encode()).hexdigest()[:12], 16)
+        sources = (translate(AUTOMATIC_DRAW.source, people.group_of(call.tx, poll.group_id).language),)
+        ties.announce(call.tx, poll.id, sources, (*tie.sources, *tie.before))
+        if not tie.sources:
+            _post_card(call, poll)
+        _draw(call, poll, tie, (str(seed),), None)
+    return Reply(())
+
+
+def _post_card(call: Call[Session], poll: Poll) -> None:
+    for home in groups.homes(call.tx, poll.group_id):
+        outbox.post_card(call.tx, DRAW, poll.key, home, call.at)
 
 
 def _announce(call: Call[Session], poll: Poll, tie: PollTie, sources: tuple[str, ...]) -> Reply:
@@ -88,12 +119,12 @@ def _announce(call: Call[Session], poll: Poll, tie: PollTie, sources: tuple[str,
     add_entry(call, poll, "poll.draw_announced", call.seat.number, facts)
     ties.announce(tx, poll.id, sources, before)
     outbox.refresh_cards(tx, DRAW, poll.key)
-    for home in () if tie.sources else groups.homes(tx, poll.group_id):
-        outbox.post_card(tx, DRAW, poll.key, home, call.at)
+    if not tie.sources:
+        _post_card(call, poll)
     return Reply(draws.draw_announced(details_of(tx, poll, call.group)))
 
 
-def _draw(call: Call[Session], poll: Poll, tie: PollTie, numbers: tuple[str, ...]) -> Reply:
+def _draw(call: Call[Session], poll: Poll, tie: PollTie, numbers: tuple[str, ...], by: int | None) -> None:
     """The tie is broken: the result is completed, and everybody is told."""
     tx, picks = call.tx, order(numbers, len(tie.pool))
     taken = tuple(tie.pool[pick - 1] for pick in picks)
@@ -105,7 +136,7 @@ def _draw(call: Call[Session], poll: Poll, tie: PollTie, numbers: tuple[str, ...
         "picks": list(picks),
         "result": result_json.facts(result),
     }
-    add_entry(call, poll, "poll.drawn", call.seat.number, facts)
+    add_entry(call, poll, "poll.drawn", by, facts)
     ties.settle(tx, poll.id, numbers, taken)
     polls.change(tx, poll.id, result=result_json.write(result))
     outbox.refresh_cards(tx, DRAW, poll.key)
@@ -114,9 +145,6 @@ def _draw(call: Call[Session], poll: Poll, tie: PollTie, numbers: tuple[str, ...
         call.emit(PollEnded(key=poll.key, short=poll.short, group_id=poll.group_id, ending=ending))
     if poll.purpose:
         consequences.carry_out(call, poll.key, ending)
-    now = polls.by_key(tx, poll.group_id, poll.key)
-    assert now is not None, "a poll that was just there"
-    return Reply(answers.ended(details_of(tx, now, call.group)))
 
 
 def _labels(poll: Poll, tie: PollTie) -> list[Canonical]:
@@ -126,5 +154,9 @@ def _labels(poll: Poll, tie: PollTie) -> list[Canonical]:
 def needs(call: Call[Session]) -> Iterable[Need]:
     """Ties that wait for somebody who facilitates: for sources, or for their numbers."""
     for tie in ties.waiting_for(call.tx, call.person.id, MOST_NEEDS) if call.person.id else ():
+        poll = polls.find_anywhere(call.tx, tie.poll_key)
+        seat = seats.latest(call.tx, tie.group_id, call.person.id or 0)
+        if poll and seat and is_party(call.tx, poll, seat.number):
+            continue
         elsewhere = groups.elsewhere(call.tx, call.group_or_none, tie.group_id)
         yield draws.to_break(tie, elsewhere)

@@ -24,7 +24,9 @@ from commands.poll.rules.methods import (
     ABSTAIN,
     FISTS,
     LIVE,
+    NO,
     STEPS,
+    YES,
     Form,
     Method,
 )
@@ -54,6 +56,8 @@ def choices(rules: Rules, options: Sequence[str] = ()) -> tuple[str, ...]:
     if method in (Method.HUM, Method.AVAILABILITY):
         return tuple(f"#{number}" for number in range(1, len(options) + 1))
     answers = numbered(options) if method.has_options else method.traits.answers
+    if rules.confirms:
+        answers = (*answers[: len(options)], NO, *answers[len(options) :])
     return tuple(choice for choice in answers if choice != ABSTAIN) if rules.no_abstaining else answers
 
 
@@ -68,7 +72,7 @@ def read_choice(rules: Rules, options: Sequence[str], typed: str) -> str:
     if not typed.strip():
         raise BadChoice(typed, ChoiceFault.EMPTY, known)
     try:
-        choice = _read(rules.method, options, typed)
+        choice = _read_approvals(options, typed) if rules.confirms else _read(rules.method, options, typed)
     except BadChoice as bad:
         if ABSTAIN in known or ABSTAIN not in bad.candidates:
             raise
@@ -93,6 +97,18 @@ def _read(method: Method, options: Sequence[str], typed: str) -> str:
             return read_ranking(options, typed)
         case Form.MARKS:
             return read_marks(method, options, typed)
+
+
+def _read_approvals(options: Sequence[str], typed: str) -> str:
+    """Read a ballot of an uncontested election, on which yes approves all candidates and no approves none."""
+    if typed == NO or not labelled(options, typed):
+        if is_answer(typed, YES):
+            return "|".join(numbered(options)[: len(options)])
+        if is_answer(typed, NO):
+            return NO
+    if NO in split_list(typed):  # "None of them" was ticked beside a name.
+        raise BadChoice(typed, ChoiceFault.SEVERAL, ())
+    return _several(options, typed)
 
 
 def _word(method: Method, typed: str, labels: Sequence[str]) -> str:

@@ -12,7 +12,7 @@ from dataclasses import replace
 from commands.poll.rules import totals
 from commands.poll.rules.elections import Elected, elect
 from commands.poll.rules.houses import lacking
-from commands.poll.rules.methods import ABSTAIN, NEUTRAL, NO, OBJECT, Method
+from commands.poll.rules.methods import ABSTAIN, NEUTRAL, NO, OBJECT, YES, Method
 from commands.poll.rules.results import Count, Line, Objections, Result
 from commands.poll.rules.secrecy import merged, published
 from commands.poll.rules.terms import RollSize, Rules
@@ -88,6 +88,8 @@ def judge(
     taken: str = "",
 ) -> Result:
     """What the rules make of these lines. `taken` is the answer that a draw took among those that tied."""
+    if rules.confirms:
+        return _judge_each(rules, overall, lines, together)
     method = rules.method
     leaders = (taken,) if taken else _leaders(method, overall)
     favour = leaders if len(leaders) == 1 or not method.has_options else ()
@@ -127,6 +129,41 @@ def judge(
 _PASSING = (Case.PASSED, Case.AGREED, Case.MOST_VOTES, Case.MOST_POINTS, Case.RANKED)
 
 
+def _judge_each(rules: Rules, overall: Line, lines: tuple[Line, ...], together: Line | None) -> Result:
+    """Decide an uncontested election: a ballot is a yes for each candidate whom it approves, and a no for the others.
+
+    Abstentions count towards the quorum but not the majority (Robert's Rules, 12th edition, 44:1).
+    """
+    as_vote = replace(rules, method=Method.VOTE, confirms=False)
+
+    def judge_one(pick: str) -> Result:
+        def split(line: Line) -> Line:
+            yes, abstained = line.count(pick), line.count(ABSTAIN)
+            no = line.voted - line.uncounted - yes - abstained
+            return (
+                line if line.withheld else replace(line, counts=((YES, yes), (NO, no), (ABSTAIN, abstained)))
+            )
+
+        return judge(
+            as_vote, split(overall), tuple(map(split, lines)), together and split(together), Objections()
+        )
+
+    out = {NO, ABSTAIN, *(f"#{number}" for number in rules.withdrawn.split())}
+    counts = sorted((each for each in overall.counts if each[0] not in out), key=lambda each: -each[1])
+    verdict, approved = replace(judge_one("").verdict, yes=0, no=0), []
+    if not verdict.no_result:
+        approved = [each for each in counts if judge_one(each[0]).verdict.case is Case.PASSED]
+        answers = (*approved, *(each for each in counts if each not in approved))
+        case = Case.MOST_VOTES if approved else Case.NONE_APPROVED
+        verdict = replace(
+            verdict, case=case, answers=answers, winners=len(approved), groups=(), missed=0, needed=0
+        )
+    passed = bool(approved) and overall.voted >= overall.turnout
+    return Result(
+        rules.method, passed, tuple(pick for pick, _ in approved), verdict, overall, lines, together
+    )
+
+
 def _leaders(method: Method, overall: Line) -> tuple[str, ...]:
     """What the thresholds are asked of: the side in favour, or the answers with the most votes."""
     if not method.has_options:
@@ -148,6 +185,8 @@ def _tested(threshold: Threshold | None, line: Line, favour: tuple[str, ...]) ->
 
 def _too_few(rules: Rules, counted: Verdict, overall: Line, lines: Sequence[Line]) -> Verdict | None:
     """Whether too few voted for any result. Silence of people who are away is no agreement."""
+    if not overall.voted and rules.unanswered:
+        return replace(counted, case=Case.AGREED)
     if not overall.voted and not (rules.assents and overall.available and not overall.turnout):
         return replace(counted, case=Case.NOBODY_VOTED)
     if (
@@ -158,6 +197,8 @@ def _too_few(rules: Rules, counted: Verdict, overall: Line, lines: Sequence[Line
         return replace(counted, case=Case.QUORUM, needed=overall.turnout)
     if overall.voted < overall.quorum:
         return replace(counted, case=Case.QUORUM, needed=overall.quorum)
+    if counted.abstained > rules.most_abstaining * overall.voted:
+        return replace(counted, case=Case.POSTPONED)
     if small := tuple(line.stakeholder or "" for line in lines if line.voted < line.quorum):
         return replace(counted, case=Case.GROUP_QUORUM, groups=small, missed=len(small))
     groups = [line for line in lines if line.stakeholder and (line.available or line.voted)]
@@ -189,7 +230,14 @@ def _elected(counted: Verdict, elected: Elected, *, blank: bool) -> Verdict:
         return replace(counted, case=Case.TIE, answers=tuple((option, votes) for option in elected.tied))
     answers = tuple((option, None) for option in (*elected.winners, *elected.others))
     case = Case.DEFAULT if elected.nothing else Case.RANKED
-    return replace(counted, case=case, answers=answers, winners=len(elected.winners), equal=elected.equal)
+    return replace(
+        counted,
+        case=case,
+        answers=answers,
+        winners=len(elected.winners),
+        equal=elected.equal,
+        passed_over=elected.passed_over,
+    )
 
 
 def _not_enough(
@@ -208,13 +256,14 @@ def _not_enough(
     votes, threshold = overall.votes(leaders), rules.threshold
     silent = overall.available - overall.voted if rules.assents else 0
     needed = rules.least if votes + silent < rules.least else 0
-    if threshold and overall.enough is False and threshold != MAJORITY:
+    if threshold and overall.enough is False and (threshold != MAJORITY or rules.method.has_options):
         needed = max(needed, threshold.needed(overall.base(threshold.of)))
     if needed and rules.method.has_options:
         return replace(counted, case=Case.NOT_ENOUGH, needed=needed, answers=_most_first(overall, leaders))
     if needed:
         return replace(counted, case=Case.THRESHOLD, needed=needed)
     too_many = overall.votes(rules.method.traits.against) > rules.most_against * overall.base(Base.VOTING)
+    too_many = too_many or 0 < rules.most_opposed < overall.votes(rules.method.traits.against)
     nobody = rules.method is Method.FIST and not votes
     return replace(counted, case=Case.MINORITY) if overall.enough is False or too_many or nobody else None
 

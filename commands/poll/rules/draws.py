@@ -54,4 +54,9 @@ def after_draw(
     again = judge(
         rules, result.overall, result.lines, result.merged, Objections(), elected=elected, taken=winner
     )
-    return replace(again, published=result.published, verdict=replace(again.verdict, drawn=True))
+    return replace(
+        again,
+        published=result.published,
+        pairwise=result.pairwise,
+        verdict=replace(again.verdict, drawn=True),
+    )

@@ -8,8 +8,10 @@ from collections.abc import Iterable, Sequence
 from bot.frozen import frozen
 from bot.refusals import Refusal
 from commands.poll.counting.elections import Ballot, Election, Ranked, Terms
+from commands.poll.counting.elections import rankings as read_rankings
 from commands.poll.counting.methods import RULES
 from commands.poll.counting.outcomes import Outcome, Pairs, Stage
+from commands.poll.counting.pairwise import compare
 from commands.poll.rules.rankings import tiers_of
 from commands.poll.rules.terms import Counting, Rules
 
@@ -31,6 +33,8 @@ class Elected:
     """Whether the default option of Debian's rule won, so nothing is adopted."""
     equal: tuple[str, ...] = ()
     """Those of the `others` that are as good as the one before them."""
+    passed_over: tuple[str, ...] = ()
+    """Those of the `others` that would have won but for a limit."""
 
 
 def elect(
@@ -86,16 +90,34 @@ def _first(order: Sequence[Sequence[int]], rules: Rules, drawn: Sequence[int]) -
             crowded += [within[-1]] if room[limit] < 0 else []
     winners: list[int] = []
     tied: Sequence[int] = ()
-    for tier in within:
+    passed_over: list[int] = []
+    for tier, excluded in zip(within, too_many, strict=True):
+        if len(winners) < rules.places:
+            passed_over += excluded
         if len(winners) + len(tier) > rules.places or tier in crowded:
             tied = tier if len(winners) < rules.places else ()
             break
         winners += tier
-    others = (each for tier in (*within, *too_many) for each in tier if each not in winners)
-    equal = _equal((*within, *too_many), winners)
+    others = (each for tier in order for each in tier if each not in winners)
+    equal = _equal(order, winners)
     return Elected(
-        tuple(map(_pick, winners)), tuple(map(_pick, tied)), tuple(map(_pick, others)), equal=equal
+        tuple(map(_pick, winners)),
+        tuple(map(_pick, tied)),
+        tuple(map(_pick, others)),
+        equal=equal,
+        passed_over=tuple(map(_pick, passed_over)),
     )
+
+
+def compare_pairs(
+    rules: Rules, options: Sequence[str], rankings: Iterable[tuple[str, int]]
+) -> tuple[tuple[int, int, int, int], ...]:
+    """Return the winner, the loser and the ballots for each of every pair of options, the clearest win first."""
+    try:
+        ranked = read_rankings(election(rules, options, 0, rankings))
+    except Refusal:  # Nobody ranked anything.
+        return ()
+    return tuple((duel.winner, duel.loser, duel.votes, duel.against) for duel in compare(ranked).duels())
 
 
 def _equal(order: Iterable[Sequence[int]], winners: Sequence[int]) -> tuple[str, ...]:

@@ -99,6 +99,8 @@ class Result:
     """Only of a search for a meeting time."""
     published: tuple[tuple[str, int], ...] = ()
     """All votes of a secret ranking, and how often each was cast, where that was announced."""
+    pairwise: tuple[tuple[int, int, int, int], ...] = ()
+    """For an election by Schulze's method: the winner and loser of each pair, by index, and the ballots for each."""
     renewed: bool = False
     """Votes were lost while it was open, and everybody voted again."""
 

@@ -12,6 +12,7 @@ from dataclasses import replace
 from typing import Final
 
 from commands.poll.rules.results import Count, Line, Result
+from commands.poll.rules.terms import Rules
 from commands.poll.rules.verdict import Case
 
 FEW: Final = 5
@@ -67,6 +68,11 @@ def without_small_numbers(result: Result) -> Result:
         lines = tuple(replace(line, counts=(), withheld=True) if line.voted else line for line in lines)
         return replace(result, lines=lines, merged=None, overall=overall, verdict=verdict)
     return replace(result, lines=lines, merged=together, verdict=verdict)
+
+
+def can_show_count(rules: Rules, result: Result) -> bool:
+    """Return whether the full count of an election can be shown without revealing a secret ballot."""
+    return not result.overall.withheld and (not rules.secret or result.overall.voted >= FEW)
 
 
 def published(rows: Iterable[Count]) -> tuple[tuple[str, int], ...]:

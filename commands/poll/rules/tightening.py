@@ -34,6 +34,9 @@ _WEAKER: Final[Mapping[str, Callable[[Any, Any], Any]]] = {
     "houses": ne,
     "least": lt,
     "most_against": gt,
+    "most_opposed": lambda mine, theirs: theirs > 0 and not 0 < mine <= theirs,
+    "most_abstaining": gt,
+    "roll_quorum": _laxer,
     "cap": lambda mine, theirs: theirs > 0 and not 0 < mine <= theirs,
     "ratio": lt,
 }

@@ -24,6 +24,7 @@ def overall(
     nothing."""
     everybody = roll_total(roll)
     needed = max(votes_needed(rules.quorum, everybody.available), LEAST_SECRET if rules.secret else 0)
+    needed = max(needed, rules.roll_quorum.needed(everybody.seats) if rules.roll_quorum else 0)
     line = _line(rules, options, None, everybody, needed, rows)
     turnout = votes_that_decide(rules.turnout, everybody.seats, apart)
     if rules.secret and 0 < line.voted < max(LEAST_SECRET, min(turnout, FEW)):

@@ -2,19 +2,32 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections import Counter
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
+from itertools import starmap
 
-from bot.blocks import Button, Tone
+from bot.blocks import Block, Breakdown, Button, Heading, Paragraph, Tone
 from bot.text import Bold, Plural, Text, When, Words, listing
 from bot.text.phrases import sentence, who
 from bot.text.seat_words import role_words, with_term
+from commands.poll.counting.elections import Election as RankedElection
+from commands.poll.counting.outcomes import Duel
+from commands.poll.counting.round_views import render_pairs
+from commands.poll.rules.methods import ABSTAIN, NO, Method
+from commands.poll.rules.results import Result
+from commands.poll.rules.secrecy import FEW, can_show_count
+from commands.poll.rules.terms import Rules
 from commands.poll.values import Outcome
 from commands.poll.views import words
-from storage.polls.elections import Candidate, Election, Stage
+from storage.polls.elections import Candidate, Election, Limit, Stage
 from storage.polls.polls import PollBase
 
 THEN = Text("Then members vote.")
+APPROVE_EACH = Text("Choose every candidate whom you approve. Leaving one out counts against them.")
+MAX_PAIRS_IN_CHAT = 45
+"""All pairs of ten candidates. The 300 pairs of a full ballot exceed what Discord shows."""
+NONE_OF_THEM = Text("None of them")
 
 
 def stand_button(poll: PollBase) -> Button:
@@ -60,6 +73,9 @@ def of_vote(by_votes: Outcome, election: Election, candidates: Sequence[Candidat
     if not won:
         return Outcome(Text("Nobody was elected"), Text("The vote has ended."), Tone.NOT, adopted=False)
     said: list[Words] = [Text("Role: {role}.", role=with_term(role_words(election.gives), election.until))]
+    said += (_explain_limit(election, each) for each in candidates if each.passed_over)
+    if (vacant := election.places - len(won)) > 0:
+        said.append(Plural("{n} seat stays vacant.", "{n} seats stay vacant.", n=vacant))
     if gone := [who(each.name) for each in candidates if each.term_ended]:
         said.append(
             Plural(
@@ -71,3 +87,56 @@ def of_vote(by_votes: Outcome, election: Election, candidates: Sequence[Candidat
         )
     word = Text("Elected: {answers}", answers=listing(*(who(each.name) for each in won)))
     return replace(by_votes, word=word, text=words.sentences(*said), stands_alone=True)
+
+
+def _explain_limit(election: Election, candidate: Candidate) -> Words:
+    name = who(candidate.name)
+    if candidate.passed_over == Limit.AFFILIATION and candidate.organisation:
+        return Plural(
+            "{name} was passed over: {organisation} has {n} seat.",
+            "{name} was passed over: {organisation} has {n} seats.",
+            n=election.per_organisation,
+            name=name,
+            organisation=candidate.organisation,
+        )
+    if candidate.passed_over == Limit.STAKEHOLDER_GROUP:
+        return Text("{name} was passed over: their stakeholder group has no seat left.", name=name)
+    return Text("{name} was passed over because of a seat limit.", name=name)
+
+
+def render_count(
+    options: Sequence[str], rules: Rules, result: Result, max_pairs: int | None = None
+) -> Iterator[Block]:
+    """Render the count of a vote about an office: yes and no, approvals, or the pairwise table.
+
+    The table begins with the pairs of the strongest candidates, and has at most `max_pairs` rows.
+    """
+    line = result.overall
+    if not line.voted or line.withheld:
+        return
+    if not can_show_count(rules, result):
+        yield Paragraph(
+            Text("The count is not shown, because fewer than {n} secret ballots were cast.", n=FEW)
+        )
+    elif result.pairwise:
+        duels = list(starmap(Duel, result.pairwise))
+        wins = Counter(duel.winner for duel in duels if duel.votes > duel.against)
+        duels.sort(key=lambda duel: (-wins[duel.winner], duel.winner, -wins[duel.loser]))
+        yield from render_pairs(RankedElection(tuple(options), {}), duels[:max_pairs])
+        if more := len(duels) - len(duels[:max_pairs]):
+            yield Paragraph(
+                Plural(
+                    "{n} more pair is on the web page of this poll.",
+                    "{n} more pairs are on the web page of this poll.",
+                    n=more,
+                )
+            )
+    else:
+        titles = {Method.APPROVAL: Text("Approvals"), Method.RANKED: Text("First preferences")}
+        yield Heading(titles.get(result.method, Text("Count")))
+        rows = (
+            (NONE_OF_THEM if options and pick == NO else words.label(options, pick), (votes,))
+            for pick, votes in line.counts
+            if votes or pick != ABSTAIN
+        )
+        yield Breakdown((Text("votes", context="number"),), tuple(rows))

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
+from dataclasses import replace
 from fractions import Fraction
 
 from bot.charter_values import FEWEST, Turnout, lasting
@@ -134,6 +135,11 @@ def _method(rules: Rules) -> list[Words]:
             return [Text("More yes than no.")]
         case Method.VOTE:
             return needed
+        case Method.APPROVAL if rules.confirms:
+            each = Text(
+                "Each candidate is decided separately. A ballot that leaves a name out counts against it."
+            )
+            return [each, *_method(replace(rules, method=Method.VOTE, confirms=False))]
         case Method.CHOICE | Method.APPROVAL:
             return [Text("The answer with the most votes wins."), *needed]
         case Method.SCORE:

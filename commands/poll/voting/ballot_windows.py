@@ -25,6 +25,7 @@ from commands.poll.rules.terms import read_rules
 from commands.poll.values import Reasons, Visibility
 from commands.poll.views import words
 from commands.poll.views.card import ASKS
+from commands.poll.views.elections import NONE_OF_THEM
 from commands.poll.voting import part_windows
 from storage.polls import elections, secret_ballots
 from storage.polls.elections import Candidate
@@ -85,16 +86,14 @@ def _with_statements(field: Field, candidates: Sequence[Candidate]) -> Field:
     """Only those who still stand, each with the beginning of what they said."""
     said = {f"#{each.option}": " ".join(each.statement.split()) for each in candidates if each.stands}
     short = {pick: text if len(text) <= _ABOUT else f"{text[: _ABOUT - 1]}…" for pick, text in said.items()}
+    short[methods.NO] = ""
     offered = tuple(
         replace(each, about=verbatim(short[each.value]) if short[each.value] else None)
         for each in field.choices
-        if each.value in said
+        if each.value in short
     )
-    return (
-        replace(field, choices=offered, value=field.value if field.value in said else "")
-        if offered
-        else field
-    )
+    chosen = join_list(pick for pick in picks(field.value) if pick in short)
+    return replace(field, choices=offered, value=chosen) if offered else field
 
 
 def own_choice(call: Call[Session], poll: Poll) -> str:
@@ -146,6 +145,8 @@ def _answers(call: Call[Session], poll: Poll, chosen: str, place: int) -> tuple[
     match method.traits.form:
         case methods.Form.OPTIONS:
             offered = _offered(poll)
+            if read_rules(poll.rules).confirms:
+                offered += (Suggestion(methods.NO, NONE_OF_THEM),)
             return (_ticks("choice", Text("Your answers"), offered, picks(chosen), required=True),)
         case methods.Form.RANKING:
             return tuple(_ranks(poll, chosen, place, room))

@@ -26,7 +26,10 @@ LEAST: Final = Fraction(2, 3)
 
 def member_gone(call: Call[Session], event: MemberGone) -> None:
     tx, number = call.tx, event.participant
+    seat = seats.by_number(tx, call.group.id, number)
     for poll in open_polls(tx, call.group.id):
+        if poll.people and seat is not None and seat.lost_role:
+            continue  # Others give and take platform roles, so the roll of a vote about an office ignores them.
         place = rolls.by_number(tx, poll.id, number)
         seat_id = rolls.seat_on_roll(tx, poll.id, number)
         if place is None or seat_id is None:

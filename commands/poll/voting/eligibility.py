@@ -3,13 +3,15 @@
 from __future__ import annotations
 
 import json
+from collections import Counter
+from collections.abc import Iterable, Mapping
 from datetime import datetime
 
 from bot.feature import Call, MembersChanged, SeatGiven
 from bot.people import Stage
 from bot.record.chain import Canonical
 from bot.text import Plural, Words
-from commands.poll.details import open_polls, roll_as_json, roll_of
+from commands.poll.details import open_polls, roll_as_json, roll_of, rules_of
 from commands.poll.managing import add_entry
 from commands.poll.rules.terms import KeptPlaces, RollSize, with_substitute, without_member
 from commands.poll.voting import awaited
@@ -19,7 +21,17 @@ from commands.poll.voting.turnout import asked_at, with_turnout
 from storage import notifications
 from storage.groups import groups, links, marks, seats
 from storage.person import erased_accounts
-from storage.polls import alternates, ballots, objections, parts, polls, rolls, secret_ballots, speakers
+from storage.polls import (
+    alternates,
+    ballots,
+    objections,
+    office_votes,
+    parts,
+    polls,
+    rolls,
+    secret_ballots,
+    speakers,
+)
 from storage.polls.alternates import OffReason, ReplacedMember, StandIn
 from storage.polls.polls import Poll
 from storage.session import Session
@@ -29,13 +41,31 @@ def roll_now(tx: Session, group_id: int, opens_at: datetime, closes_at: datetime
     """The roll as it would be made now, in the order of the stakeholder groups, empty ones too. People without one come
     last. A stakeholder group that was closed appears while somebody speaks for it."""
     here = rolls.sizes_now(tx, group_id, opens_at, closes_at)
-    sizes = {size.stakeholder: RollSize(*size) for size in here}
+    return _arrange(tx, group_id, (RollSize(*size) for size in here), marks.unmet(tx, group_id))
+
+
+def count_office_roll(
+    tx: Session, group_id: int, opens_at: datetime, closes_at: datetime
+) -> tuple[RollSize, ...]:
+    """Return the size of each stakeholder group on the roll of a vote about an office that opens now."""
+    roll = office_votes.make_roll(tx, group_id, opens_at, closes_at)
+    present = [voter for voter in roll.voters if not voter.is_gone]
+    total = Counter(voter.stakeholder for voter in present)
+    available = Counter(voter.stakeholder for voter in present if voter.is_available)
+    sizes = (RollSize(name, size, available[name]) for name, size in total.items())
+    return _arrange(tx, group_id, sizes, roll.reserved)
+
+
+def _arrange(
+    tx: Session, group_id: int, counted: Iterable[RollSize], unmet: Mapping[str, int]
+) -> tuple[RollSize, ...]:
+    sizes = {size.stakeholder: size for size in counted}
     ordered = [
         sizes.pop(name, RollSize(name, 0, 0))
         for name, is_closed in groups.stakeholder_names(tx, group_id)
         if name in sizes or not is_closed
     ]
-    return with_unmet((*ordered, *sizes.values()), marks.unmet(tx, group_id))
+    return with_unmet((*ordered, *sizes.values()), unmet)
 
 
 def add_substitutes(call: Call[Session], poll: Poll, roll: tuple[RollSize, ...]) -> list[StandIn]:
@@ -135,8 +165,9 @@ def seat_given(call: Call[Session], event: SeatGiven) -> None:
 
 
 def _admit(call: Call[Session], event: MembersChanged) -> None:
-    """Until the first poll of a group has closed, who joins can vote on what is open. Later only who comes by a role
-    can, on a place that was kept. But who had their data erased may have voted already."""
+    """Until the first poll of a group has closed, who joins can vote on what is open. Later, and in a vote about an
+    office, only who comes by a role can, on a place that was kept. But who had their data erased may have voted
+    already."""
     tx, group = call.tx, call.group
     running = [
         poll for poll in open_polls(tx, group.id) if event.since is None or event.since <= poll.opens_at
@@ -152,7 +183,7 @@ def _admit(call: Call[Session], event: MembersChanged) -> None:
         now = {size.stakeholder: size for size in roll_of(poll)}
         for seat in new:
             is_counted = event.by_role and places.free[seat.stakeholder] > 0
-            if not is_counted and group.stage is not Stage.FORMING:
+            if not is_counted and (poll.people or group.stage is not Stage.FORMING):
                 continue
             place = rolls.admit(tx, poll.id, group.id, *time, seat.number)
             if place is None:
@@ -172,7 +203,7 @@ def _admit(call: Call[Session], event: MembersChanged) -> None:
         if not admitted:
             continue
         polls.change(tx, poll.id, marks=str(places))
-        rules = with_turnout(tx, poll, poll.opens_at, poll.closes_at, asked_at(poll)).to_json()
+        rules = (rules_of(poll) if poll.people else with_turnout(tx, poll, *time, asked_at(poll))).to_json()
         polls.change(tx, poll.id, roll=roll_as_json(tuple(now.values())), rules=json.dumps(rules))
         participants: list[Canonical] = [
             {"participant": place.number, "stakeholder": place.stakeholder} for place in admitted

@@ -37,7 +37,8 @@ def members_removed(call: Call[Session], event: MembersRemoved) -> None:
                     cancel(call, poll, ChangeKind.WITHDRAWN)
     if event.never:
         for poll in open_polls(call.tx, call.group.id):
-            _take_out(call, poll, event.participants)
+            if not poll.people:  # The roll of a vote about an office is frozen.
+                _take_out(call, poll, event.participants)
 
 
 def _take_out(call: Call[Session], poll: Poll, participants: tuple[int, ...]) -> None:

@@ -57,7 +57,7 @@ def roles_counted(call: Call[Session], event: RolesCounted) -> None:
     for poll in running:
         places = KeptPlaces.parse(poll.marks)
         kept = places.free
-        if kept != unmet and max(event.last_at, call.at - RECOUNTED) < poll.opens_at:
+        if not poll.people and kept != unmet and max(event.last_at, call.at - RECOUNTED) < poll.opens_at:
             more = {stakeholder: unmet[stakeholder] - kept[stakeholder] for stakeholder in kept | unmet}
             polls.change(
                 tx, poll.id, roll=roll_as_json(with_unmet(roll_of(poll), more)), marks=str(KeptPlaces(unmet))
@@ -80,9 +80,8 @@ def stakeholder_chosen(call: Call[Session], event: StakeholderChosen) -> Words |
             continue
         if place.stakeholder == stakeholder:
             continue
-        if call.group.stage is not Stage.FORMING and event.role not in speakers.roles_in(
-            tx, poll.id, place.number
-        ):
+        is_fixed = poll.people or call.group.stage is not Stage.FORMING
+        if is_fixed and event.role not in speakers.roles_in(tx, poll.id, place.number):
             unchanged.append(
                 Text(
                     "{poll} opened before you had this role. There you still represent: {stakeholder}.",

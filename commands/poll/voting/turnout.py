@@ -13,7 +13,7 @@ from commands.poll.rules.methods import Method
 from commands.poll.rules.terms import Rules, read_rules
 from commands.poll.rules.turnout import Apart, Needed, after_workdays, needed
 from storage.groups import marks, people
-from storage.polls import about_people, participation, rolls
+from storage.polls import about_people, office_votes, participation, rolls
 from storage.polls.objections import PollObjections
 from storage.polls.polls import Poll, PollBase
 from storage.session import Session
@@ -27,34 +27,35 @@ def with_turnout(
     rules, turnout = read_rules(poll.rules), HALF if poll.needs_half else terms_of(tx, poll).turnout
     if turnout is None or not poll.binding:
         return rules
-    # A coordinator can say that others are away. So in a poll about people, those who are away count, too.
-    # A coordinator can add dead addresses, too. Once the group is at work, that must not keep them in office.
-    is_replacement = poll.purpose == about_people.REPLACES_COORDINATOR
-    number = needed_in(
-        tx, poll.group_id, turnout, rules.method, opens_at, closes_at, with_away=bool(poll.people),
-        listed_before=about_people.first_close(tx, poll.group_id) if is_replacement else None,
-    )  # fmt: skip
+    if poll.people:
+        number = needed(turnout, _count_office_voters(tx, poll.group_id, opens_at, closes_at), rules.method)
+    else:
+        number = needed_in(tx, poll.group_id, turnout, rules.method, opens_at, closes_at)
     later = number.later if number.later < number.at_once else 0
     return with_time(
         tx, poll, replace(rules, turnout=number.at_once, few=later), asked_at or opens_at, closes_at
     )
 
 
+def _count_office_voters(tx: Session, group_id: int, opens_at: datetime, closes_at: datetime) -> int:
+    """Count the people on whom the turnout of a vote about an office is based.
+
+    A coordinator could invite dead addresses. So an invitation from after the group's first poll counts only once it
+    is accepted.
+    """
+    roll = office_votes.make_roll(tx, group_id, opens_at, closes_at)
+    established_at = about_people.first_close(tx, group_id) or closes_at
+    present = (voter for voter in roll.voters if not voter.is_gone)
+    counted = sum(voter.invited_at is None or voter.invited_at < established_at for voter in present)
+    return counted + roll.reserved.total()
+
+
 def needed_in(
-    tx: Session,
-    group_id: int,
-    turnout: Turnout,
-    method: str,
-    opens_at: datetime,
-    closes_at: datetime,
-    *,
-    with_away: bool = False,
-    listed_before: datetime | None = None,
+    tx: Session, group_id: int, turnout: Turnout, method: str, opens_at: datetime, closes_at: datetime
 ) -> Needed:
     """How many would have to vote in such a poll of the group. Who was invited and has not come can vote, so they
-    count. With `listed_before`, only those of them count who stood on the list by then."""
-    new_from, listed_before = opens_at - NEW_FOR, listed_before or closes_at
-    voters = rolls.electorate(tx, group_id, opens_at, closes_at, new_from, listed_before, with_away)
+    count."""
+    voters = rolls.electorate(tx, group_id, opens_at, closes_at, opens_at - NEW_FOR)
     return needed(turnout, voters + marks.unmet(tx, group_id).total(), Method(method))
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from tests.adapters.web.site import Site, link_in, text_of
 from tests.adapters.web.test_invitations import HLA, KAJA, begun, letters
+from tests.stories.electing import cast, finish, open_nominations
 from tests.stories.founding import formed
 from tests.stories.test_appointments import OPENSLIDES
 
@@ -13,7 +14,7 @@ async def test_people_move_in_stand_vote_and_read_the_result(site: Site) -> None
     await ana.says("/group set public:yes address:harmattan")
     preview = (await ana.says(f"/member import {OPENSLIDES}")).text
     assert "Kaja Petersen (coordinator, Pano)" in preview
-    assert "The account of Old Account is deactivated." in preview
+    assert "Left out: Old Account (deactivated)" in preview
     await ana.presses("Send invitations")
     invited, visitor = await letters(site), site.visitor()
     for address in (KAJA, HLA):
@@ -65,3 +66,46 @@ async def test_no_link_is_made_in_the_name_of_a_coordinator_or_a_voter(site: Sit
     assert (await ana.says("/member link who:Hla")).ok
     assert (await ana.says("/member replace Kaja")).ok
     assert "Wait until that is over." in (await ana.says("/member link who:Hla")).text
+
+
+async def test_a_voter_by_email_who_was_just_removed_can_still_vote(site: Site) -> None:
+    ana = await begun(site)
+    await ana.says("/member add @ben")
+    await ana.says(f'/member import "Kaja <{KAJA}>" send:yes')
+    visitor = site.visitor()
+    await visitor.presses("Yes", await visitor.reads(link_in((await letters(site))[KAJA])))
+    await letters(site, days=15)
+    assert (await ana.says('/member remove Kaja "Critic"')).ok
+    await letters(site, days=1)
+    assert (await site.world.person("ben").says("/member replace @ana")).ok
+    email = (await letters(site, days=1))[KAJA]
+    assert "Shall ben coordinate instead of ana?" in text_of(email)
+    visitor = site.visitor()
+    page = await visitor.reads(link_in(email))
+    assert "is counted" in (await visitor.presses("Yes", page)).said
+    assert "1 of 3" in (await ana.says("/poll show P-2")).text
+    for address in (
+        "/group-1/P-1",
+        "/ask/poll.show?group=1&poll=P-1",
+        "/ask/poll.list?group=1",
+        "/ask/poll.vote?group=1",
+    ):
+        assert "Shall we publish" not in (await visitor.reads(address)).said
+
+
+async def test_the_count_of_an_election_is_on_its_page_and_in_json(site: Site) -> None:
+    ana = await begun(site, "")
+    await ana.says("/group set public:yes address:harmattan")
+    await ana.says("/member add @ben @chi @dan @eve")
+    _, ben, chi, *others = people = site.world.people("ana", "ben", "chi", "dan", "eve")
+    await site.world.passes(days=3)
+    await open_nominations(ana, ben, chi, poll="P-1")
+    await finish(site.world)
+    await cast("P-2", "chi > ben", *people[:3])
+    await cast("P-2", "ben > chi", *others)
+    await finish(site.world)
+    assert "chi beats ben" in (await site.visitor().reads("/harmattan/P-2")).said
+    assert (
+        '"Pair": "chi beats ben",\n     "For": "3",\n     "Against": "2"'
+        in (await site.visitor().reads("/harmattan/P-2.json")).text
+    )

@@ -1,0 +1,138 @@
+"""Nominating another member, and answering a nomination or the offer of a vacant seat."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from dataclasses import replace
+from typing import Any
+
+from bot.boundary import Form, Reply
+from bot.commands import Named, Need
+from bot.feature import Call
+from bot.refusals import Refusal, malformed
+from bot.text import Text, verbatim
+from commands.election import names, vacancies, views
+from commands.election.commands import Stand, Withdraw
+from storage import notifications, record
+from storage.groups import groups, seats
+from storage.polls import elections
+from storage.polls.elections import Election, Stage
+from storage.polls.polls import Poll
+from storage.session import Session
+
+
+def require_can_nominate(call: Call[Session], poll: Poll) -> None:
+    """Check that nominations are open, or that the caller has been offered a vacant seat."""
+    if vacancies.find_offer(call, poll) is None:
+        names.may_stand(call, poll)
+
+
+def nominate(call: Call[Session], command: Stand) -> Reply:
+    """Nominate the person who is named. Without one, stand for election or accept a vacant seat."""
+    poll = command.poll
+    if command.who is not None and command.who.seat_id != call.seat.id:
+        return _nominate_other(call, poll, command.who, command.statement)
+    if offer := vacancies.find_offer(call, poll):
+        return vacancies.accept(call, poll, offer)
+    return names.stand(call, poll, command.statement)
+
+
+def fill_form(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
+    """Ask for the nominee and a reason if the caller nominates, and for their own statement if they stand."""
+    poll: Poll | None = known.get("poll")
+    if poll is None:
+        return form
+    form = replace(form, question=verbatim(poll.question))
+    if "who" in call.request.given:
+        who = [replace(field, required=True) for field in form.fields if field.name == "who"]
+        reason = [
+            replace(field, label=Text("Why do you nominate them?"), hint=Text("The nominee reads this."))
+            for field in form.fields
+            if field.name == "statement"
+        ]
+        return replace(form, title=views.NOMINATE, submit=views.NOMINATE, fields=(*who, *reason))
+    mine = names.own(call, elections.of_poll(call.tx, poll))
+    form = replace(form, fields=tuple(field for field in form.fields if field.name != "who"))
+    return form.filled({"statement": mine.statement if mine else ""})
+
+
+def _nominate_other(call: Call[Session], poll: Poll, who: Named, reason: str) -> Reply:
+    tx = call.tx
+    names.may_stand(call, poll)
+    seat = seats.seat(tx, who.seat_id) if who.seat_id else None
+    if seat is None or not seat.is_present:
+        text = Text(
+            "{name} is not a member of {group}. Only members can be nominated.",
+            name=who.name,
+            group=call.group.name,
+        )
+        raise malformed("who", text)
+    election = elections.by_key(tx, poll.subject)
+    nominee = next((each for each in elections.of_poll(tx, poll) if each.participant == seat.number), None)
+    if nominee is not None and nominee.stands:
+        raise Refusal(
+            Text("{name} is already a candidate.", name=seat.name), buttons=(views.details_button(poll),)
+        )
+    if nominee is not None and (nominee.nomination_seq or nominee.stage != Stage.NONE):
+        text = Text("{name} has already been nominated. It is up to them whether they stand.", name=seat.name)
+        raise Refusal(text)
+    names.require_eligible(call, poll, election, seat)
+    names.require_quota(call)
+    # The entry does not name the nominee, who is not listed anywhere unless they accept.
+    entry = record.note(call, "election.nominated", poll, reason=reason)
+    values = {"nomination_seq": entry}
+    if nominee is None:
+        elections.add_candidate(tx, election, seat.number, call.at, **values)
+    else:
+        elections.change(tx, nominee, **values)
+    notifications.wake(tx, seat.person_id, call.at, urgent=True)
+    return Reply.of(
+        Text("{name} has been asked, and is listed as a candidate after accepting.", name=seat.name)
+    )
+
+
+def require_can_withdraw(call: Call[Session], poll: Poll) -> None:
+    """Check that the caller has a candidacy, a nomination or an offer to give up."""
+    if vacancies.find_offer(call, poll) is None:
+        names.may_withdraw(call, poll)
+
+
+def is_current(call: Call[Session], poll: Poll) -> bool:
+    """Return whether a poll is the one of its election to suggest."""
+    return poll.ended_at is None or vacancies.find_offer(call, poll) is not None
+
+
+def withdraw(call: Call[Session], command: Withdraw) -> Reply:
+    """Withdraw from an election, or decline a nomination or a vacant seat."""
+    poll = command.poll
+    if offer := vacancies.find_offer(call, poll):
+        return vacancies.decline(call, poll, offer)
+    mine = names.may_withdraw(call, poll)
+    if not mine.is_nominated:
+        return names.withdraw(call, poll, mine)
+    elections.change(call.tx, mine, stage=Stage.DECLINED.value)
+    record.note(call, "election.nomination-declined", poll)
+    return Reply.of(Text("You have declined the nomination. You can still stand until nominations close."))
+
+
+def list_inbox_items(call: Call[Session]) -> Iterator[Need]:
+    """Yield what the elections of all their groups ask of the caller."""
+    for election in elections.current_for(call.tx, call.person.id or 0, call.at):
+        yield from _list_nominations(call, election)
+        yield from names.needs(call, election)
+        yield from vacancies.list_inbox_items(call, election)
+
+
+def _list_nominations(call: Call[Session], election: Election) -> Iterator[Need]:
+    tx, poll = call.tx, names.last_poll(call.tx, election.key)
+    if poll.purpose != elections.CALL or poll.ended_at is not None:
+        return
+    seat = seats.latest(tx, election.group_id, call.person.id or 0)
+    for each in elections.candidates(tx, election.id) if seat and seat.is_present else ():
+        if seat and each.participant == seat.number and each.is_nominated:
+            seq = each.nomination_seq
+            (entry,) = record.between(tx, election.group_id, seq - 1, seq + 1, 1)
+            nominator = record.name_of(tx, election.group_id, entry.by or 0) or ""
+            reason = record.opening(tx, election.group_id, seq, "reason") or ""
+            elsewhere = groups.elsewhere(tx, call.group_or_none, election.group_id)
+            yield views.render_nomination(poll, nominator, reason, elsewhere)

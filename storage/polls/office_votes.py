@@ -1,0 +1,226 @@
+"""Votes about an office (elections and recalls): which are pending, whom they concern, and their voter roll."""
+
+from __future__ import annotations
+
+from collections import Counter
+from datetime import datetime
+from typing import Any, Final, NamedTuple
+
+import sqlalchemy as sa
+
+from bot.frozen import frozen
+from bot.people import Role
+from storage.db.prepared import Statement, insert
+from storage.db.query import one, rows
+from storage.db.transaction import Transaction
+from storage.groups import marks
+from storage.groups.alternates import ALTERNATE
+from storage.groups.tables import GROUP, HAS_ACCOUNT, HAS_COME, PRESENT, SEAT, STAKEHOLDER
+from storage.groups.voter_history import RECORD_PERIOD, VOTER_HISTORY, has_vote
+from storage.polls import elections, rolls
+from storage.polls.alternates import OffReason
+from storage.polls.elections import Stage
+from storage.polls.polls import POLL, PollBase
+from storage.polls.purpose import Purpose
+from storage.polls.rolls import RollRow
+from storage.polls.ties import TIE, UNBROKEN
+
+RECALL: Final = "recall"
+"""The purpose of a poll that replaces an office holder or adds a coordinator."""
+_PURPOSES: Final = (elections.CALL, elections.VOTE, RECALL)
+
+
+@frozen
+class Recall:
+    """The question of a recall poll, which is stored as the poll's subject."""
+
+    group_id: int
+    holder: int
+    """The participant who would lose the office, or 0 if a coordinator would be added."""
+    successor: int
+    role: Role
+    until: datetime | None
+    """The end of the holder's term when the poll opened."""
+
+    def __str__(self) -> str:
+        until = self.until.isoformat() if self.until else ""
+        return f"{self.group_id}/{self.holder}/{self.successor}/{self.role.value}/{until}"
+
+    @classmethod
+    def parse(cls, subject: str) -> Recall:
+        """Read the subject of a recall poll."""
+        group_id, holder, successor, role, until = subject.split("/")
+        end = datetime.fromisoformat(until) if until else None
+        return cls(int(group_id), int(holder), int(successor), Role(role), end)
+
+
+@frozen
+class OfficeVote:
+    """A call for nominations, an election or a recall."""
+
+    poll: PollBase
+    role: Role
+    parties: frozenset[int]
+    """The candidates, and the participants whose term is at stake."""
+
+
+def is_about_office(poll: Purpose) -> bool:
+    """Return whether a poll is a call for nominations, an election or a recall."""
+    return poll.purpose in _PURPOSES
+
+
+def get_vote(tx: Transaction, poll: PollBase) -> OfficeVote:
+    """Return the office and the people that a poll is about."""
+    if poll.purpose == RECALL:
+        return OfficeVote(poll, Recall.parse(poll.subject).role, frozenset(poll.participants))
+    election = elections.by_key(tx, poll.subject)
+    everybody = elections.candidates(tx, election.id)
+    parties = (each.participant for each in everybody if each.at_stake or each.stage == Stage.STANDS)
+    return OfficeVote(poll, election.gives, frozenset(parties))
+
+
+@rows(PollBase)
+def _list_pending(group_id: int) -> Statement:
+    is_open = sa.select(POLL.c.id).where(POLL.c.group_id == group_id, POLL.c.state == sa.literal("open"))
+    is_tied = sa.select(TIE.c.poll_id).where(TIE.c.group_id == group_id, UNBROKEN)
+    query = sa.select(*(POLL.c[name] for name in PollBase.model_fields))
+    is_about = POLL.c.purpose.in_([sa.literal(purpose) for purpose in _PURPOSES])
+    return query.where(POLL.c.id.in_(sa.union_all(is_open, is_tied)), is_about).order_by(POLL.c.id)
+
+
+def list_pending(tx: Transaction, group_id: int) -> list[OfficeVote]:
+    """List a group's votes about an office that are open or await a tiebreak, oldest first."""
+    return [get_vote(tx, poll) for poll in _list_pending(tx, group_id)]
+
+
+# The voter roll
+
+
+class Voter(NamedTuple):
+    """A person on the roll. Stakeholder group and affiliation are those of the record date."""
+
+    seat_id: int
+    person_id: int
+    number: int
+    role: str
+    region: str
+    stakeholder: str
+    affiliation: str
+    is_available: bool
+    """False only if an alternate can step in. A coordinator can enter absences, so they must not lower a quorum."""
+    is_gone: bool
+    """They have left the group's channels. They are not counted unless they return."""
+    has_vote_now: bool
+    invited_at: datetime | None
+    """When they were invited, if they have not accepted yet."""
+
+
+@frozen
+class Roll:
+    """The people who can take part in a vote about an office."""
+
+    voters: tuple[Voter, ...]
+    reserved: Counter[str]
+    """By stakeholder group, the holders of a platform role who have not identified themselves. Only a current roll
+    has any, because Discord does not tell who had a role on an earlier day."""
+
+    def includes(self, participant: int) -> bool:
+        """Return whether a participant is on the roll."""
+        return any(voter.number == participant for voter in self.voters)
+
+
+@rows(Voter)
+def _list_voters(group_id: int, record_date: datetime, opens: datetime, closes: datetime) -> Statement:
+    """Select the people who had a vote on the record date, each with their newest membership."""
+    then, own = SEAT.alias("then_seat"), SEAT.alias("own_seat")
+    changed_since = VOTER_HISTORY.c.seat_id == then.c.id, VOTER_HISTORY.c.changed_at > record_date
+    newest = sa.select(
+        sa.func.coalesce(sa.func.max(sa.case((own.c.until.is_(None), own.c.id))), sa.func.max(own.c.id))
+    ).where(own.c.person_id == then.c.person_id, own.c.group_id == then.c.group_id)
+
+    def on_record_date(
+        before_change: sa.ColumnElement[Any], unchanged: sa.ColumnElement[Any]
+    ) -> sa.ColumnElement[Any]:
+        states = sa.select(before_change).where(*changed_since).correlate(then)
+        first = states.order_by(VOTER_HISTORY.c.changed_at, VOTER_HISTORY.c.id).limit(1)
+        return sa.case((states.exists(), first.scalar_subquery()), else_=unchanged)
+
+    has_alternate = sa.exists().where(
+        ALTERNATE.c.seat_id == SEAT.c.id, ALTERNATE.c.ended_at.is_(None), ALTERNATE.c.accepted_at <= opens
+    )
+    stakeholder_id = on_record_date(VOTER_HISTORY.c.stakeholder_id, then.c.stakeholder_id)
+    return (
+        sa.select(
+            SEAT.c.id,
+            SEAT.c.person_id,
+            SEAT.c.number,
+            SEAT.c.role,
+            SEAT.c.region,
+            sa.func.coalesce(STAKEHOLDER.c.name, ""),
+            on_record_date(VOTER_HISTORY.c.affiliation, then.c.affiliation),
+            ~(has_alternate & rolls.is_away(SEAT.c.id, opens, closes)),
+            SEAT.c.gone_at.is_not(None) & ~SEAT.c.lost_role,
+            PRESENT & has_vote(SEAT),
+            sa.case((~HAS_COME, SEAT.c.held_since)),
+        )
+        .select_from(then)
+        .outerjoin(STAKEHOLDER, STAKEHOLDER.c.id == stakeholder_id)
+        .join(SEAT, SEAT.c.id == newest.correlate(then).scalar_subquery())
+        .where(
+            then.c.group_id == group_id,
+            then.c.held_since <= record_date,
+            then.c.until.is_(None) | (then.c.until > record_date),
+            then.c.gone_at.is_(None) | (then.c.gone_at > record_date),
+            on_record_date(VOTER_HISTORY.c.had_vote, has_vote(then)),
+            SEAT.c.until.is_(None) | SEAT.c.removed | SEAT.c.lost_role,
+            HAS_ACCOUNT,  # A coordinator decides who gets a membership that is only a name on a list.
+        )
+        .order_by(then.c.id)
+    )
+
+
+@one(lambda created_at: created_at)
+def _get_founding_time(group_id: int) -> Statement:
+    return sa.select(GROUP.c.created_at).where(GROUP.c.id == group_id)
+
+
+def make_roll(tx: Transaction, group_id: int, opens: datetime, closes: datetime) -> Roll:
+    """Return the roll for a vote about an office that opens now.
+
+    It has the voters of the record date, less those who have since left of their own accord. A group that did not
+    exist then, or had a single voter, uses its current roll: nobody decides alone.
+    """
+
+    def list_voters(day: datetime) -> tuple[Voter, ...]:
+        # Two memberships of one person may have been merged since.
+        return tuple({each.seat_id: each for each in _list_voters(tx, group_id, day, opens, closes)}.values())
+
+    record_date = opens - RECORD_PERIOD
+    if _get_founding_time(tx, group_id) <= record_date and len(voters := list_voters(record_date)) > 1:
+        return Roll(voters, Counter())
+    return Roll(list_voters(opens), marks.unmet(tx, group_id))
+
+
+_ADD_VOTER = insert(RollRow, *RollRow.model_fields)
+
+
+def freeze_roll(tx: Transaction, poll_id: int, roll: Roll) -> None:
+    """Store the roll of a vote about an office."""
+    entries = [
+        {
+            "poll_id": poll_id,
+            "seat_id": voter.seat_id,
+            "number": voter.number,
+            "stakeholder": voter.stakeholder,
+            "role": voter.role,
+            "region": voter.region,
+            "affiliation": voter.affiliation,
+            "available": voter.is_available,
+            "off": OffReason.GONE.value if voter.is_gone else "",
+            "off_seq": 0,
+            "stands_for": 0,
+            "roles": (),
+        }
+        for voter in roll.voters
+    ]
+    tx.write_many(_ADD_VOTER, entries)
