@@ -93,7 +93,8 @@ async def test_actions_speak_for_themselves(world: World) -> None:
     assert "part 7" not in (await ana.says("/inbox")).text
 
     await cleo.says("/action reopen A-2")
-    assert "1 under way: 7" in (await cleo.says("/decision D-1")).text
+    assert "1 done: 7" in (await cleo.says("/decision D-1")).text, "only a facilitator reopens a part"
+    await ana.says('/decision status D-1 "under-way 7"')
     await cleo.says("/action done A-2")
     await ana.says("/inbox")
     await ana.presses("Not yet")
