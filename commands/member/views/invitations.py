@@ -3,22 +3,26 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 
 from bot.blocks import Block, Button, Buttons, Heading, Paragraph, Small, Style, Table, button
 from bot.boundary import Reply
 from bot.frozen import frozen
 from bot.offers import EDIT, NO, VOTE, YES
+from bot.pasted_list import ListedPerson
 from bot.people import Group, Invitation, Role
 from bot.ports import MAX_INVITATIONS_PER_DAY
 from bot.text import Arg, Bold, Day, Plural, Text, Usual, Words, verbatim
-from bot.text.phrases import lines, with_commas
+from bot.text.phrases import first_few, lines, with_commas
 from bot.text.seat_words import capital, role_words, stakeholder_words, term_day
 from commands.member.changes import WantedSeat
 from commands.member.views.members import some
 from storage.groups.seats import MemberSeat
 from storage.polls.polls import Poll
 
+PREVIEW_ROWS = 3
+MAX_UNUSED = 20
+MAX_HEADING_LENGTH = 40
 FAULTS = 5
 """Faulty lines that are shown. More are counted."""
 _WEB_ADDRESS = re.compile(r"://|\bwww\.|\w\w\.[^\W\d_]{2}")
@@ -39,6 +43,15 @@ class Invited:
 # To the coordinator
 
 
+@frozen
+class TableReading:
+    """What a pasted table contains besides the people who are imported."""
+
+    unused: tuple[str, ...]
+    """The headings of ignored columns."""
+    left_out: tuple[ListedPerson, ...]
+
+
 def preview(
     group: Group,
     invited: Sequence[Invited],
@@ -46,6 +59,7 @@ def preview(
     known: Sequence[str],
     faults: Sequence[Words],
     draft: str,
+    table: TableReading | None,
     *,
     as_table: bool,
     forming: bool,
@@ -64,6 +78,10 @@ def preview(
         blocks += [*map(Paragraph, told), *((_table(invited),) if invited else ())]
     elif invited or told:
         blocks.append(Paragraph(lines(*_by_stakeholder(invited), *told)))
+    if table and invited and not as_table:
+        blocks += Paragraph(Text("The first rows, as I read them:")), _table(invited[:PREVIEW_ROWS])
+    if notes := [*_describe_table(table)] if table else []:
+        blocks.append(Paragraph(lines(*notes)))
     if changed:
         names = some([_described(each) for each in changed])
         blocks.append(Paragraph(Text("{label} {names}", label=Bold(Text("These change:")), names=names)))
@@ -82,6 +100,15 @@ def preview(
         else Text("They can vote from the next question on.")
     )
     return Reply((*blocks, Small(when)) if invited else tuple(blocks))
+
+
+def _describe_table(table: TableReading) -> Iterator[Words]:
+    if table.unused:
+        headings = [heading[:MAX_HEADING_LENGTH] for heading in table.unused]
+        yield Text("Not used: {columns}", columns=first_few(headings, MAX_UNUSED))
+    if table.left_out:
+        people = [Text("{name} ({note})", name=each.who, note=each.inactive) for each in table.left_out]
+        yield Text("Left out: {names}", names=some(people))
 
 
 def _by_stakeholder(invited: Sequence[Invited]) -> list[Words]:
@@ -126,6 +153,8 @@ def _table(invited: Sequence[Invited]) -> Table:
         ]
     if any(each.affiliation for each in wishes):
         columns[Text("Organisation")] = [verbatim(each.affiliation) for each in wishes]
+    if any(each.region for each in wishes):
+        columns[Text("Region")] = [verbatim(each.region) for each in wishes]
     if any(each.until for each in wishes):
         columns[Text("Until")] = [
             Text("{day}", day=term_day(each.until) if each.until else "") for each in wishes
