@@ -24,6 +24,7 @@ NAMES = (
     "apache-lazy-consensus", "apache-release", "apache-code-change", "rust-fcp", "debian-resolution",
     "sociocratic-consent", "gradients-of-agreement", "fist-to-five", "iso-ballot", "alac-no-objection",
     "gac-general-agreement", "roberts-majority", "roberts-two-thirds", "igf-nri", "majority", "consent", "balanced",
+    "itu-conference", "itu-t-approval", "un-general-assembly", "wipo-general-assembly",
 )  # fmt: skip
 LOOSER, FIXED, SHORT = "asks for less than these rules", "These rules fix", "shorter than a poll may be"
 UNKNOWN, UNREADABLE = "There is nothing called so", "I cannot read"

@@ -133,7 +133,7 @@ def test_silence_decides_nothing_where_votes_are_needed() -> None:
 def test_no_rules_let_one_person_decide_at_once(preset: str) -> None:
     """Each set that binds asks for votes or for time, or leaves the outcome to a person."""
     terms = presets()[preset].terms
-    of_all = terms.threshold.endswith("of roll")
+    of_all = terms.threshold.endswith("of roll") or terms.roll_quorum
     if terms.binding is not False:
         assert terms.turnout or terms.minimum or (terms.least or 0) >= 3 or of_all, preset
 
