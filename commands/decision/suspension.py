@@ -12,7 +12,7 @@ from bot.text import Bold, Code, Plural, Text
 from bot.text.phrases import first_few, lines, of_group
 from commands.decision.commands import ActionChoice, ReviewActions
 from commands.decision.views import button
-from storage import actions, news, record
+from storage import actions, news, notifications, record
 from storage.groups import groups, page, seats
 from storage.polls import decisions
 from storage.polls.decisions import Decision
@@ -28,7 +28,7 @@ def suspend_actions(call: Call[Session], decision: Decision, parts: Iterable[Dec
     if sum(actions.suspend(tx, group_id, each.poll, decision.key) for each in (decision, *parts)):
         page.refresh(tx, group_id)
         for seat in seats.facilitators(tx, group_id):
-            news.note(tx, seat.person_id, call.at)
+            notifications.wake(tx, seat.person_id, call.at)
 
 
 def require_suspended(call: Call[Session], decision: Decision) -> None:
