@@ -107,12 +107,19 @@ def _list_stakeholder_limits(
 
     A voter who stands for facilitator or coordinator needs no further seat, even if they were just made an observer.
     """
-    if _is_for_officers(election):
-        roll = office_votes.make_roll(call.tx, election.group_id, call.at, closes)
-        people = [
-            replace(seat, stakeholder_id=None) if roll.includes(seat.number) else seat for seat in people
+
+    def list_limits(candidates: Sequence[MemberSeat]) -> list[tuple[list[int], int]]:
+        return [
+            *places.too_few(call.tx, election.group_id, counted_at(election, closes), candidates, to_fill)
         ]
-    return [*places.too_few(call.tx, election.group_id, counted_at(election, closes), people, to_fill)]
+
+    limits = list_limits(people)
+    if not limits or not _is_for_officers(election):
+        return limits
+    roll = office_votes.make_roll(call.tx, election.group_id, call.at, closes)
+    return list_limits(
+        [replace(seat, stakeholder_id=None) if roll.includes(seat.number) else seat for seat in people]
+    )
 
 
 def _crowded(

@@ -9,13 +9,13 @@ from typing import Any, Final, NamedTuple
 import sqlalchemy as sa
 
 from bot.frozen import frozen
-from bot.people import Role
+from bot.people import Invitation, Role
 from storage.db.prepared import Statement, insert
 from storage.db.query import one, rows
 from storage.db.transaction import Transaction
 from storage.groups import marks
 from storage.groups.alternates import ALTERNATE
-from storage.groups.tables import GROUP, HAS_ACCOUNT, HAS_COME, PRESENT, SEAT, STAKEHOLDER
+from storage.groups.tables import GROUP, HAS_ACCOUNT, PRESENT, SEAT, STAKEHOLDER
 from storage.groups.voter_history import RECORD_PERIOD, VOTER_HISTORY, has_vote
 from storage.polls import elections, rolls
 from storage.polls.alternates import OffReason
@@ -137,6 +137,7 @@ def _list_voters(group_id: int, record_date: datetime, opens: datetime, closes: 
     newest = sa.select(
         sa.func.coalesce(sa.func.max(sa.case((own.c.until.is_(None), own.c.id))), sa.func.max(own.c.id))
     ).where(own.c.person_id == then.c.person_id, own.c.group_id == then.c.group_id)
+    newest_id = sa.case((then.c.until.is_(None), then.c.id), else_=newest.correlate(then).scalar_subquery())
 
     def on_record_date(
         before_change: sa.ColumnElement[Any], unchanged: sa.ColumnElement[Any]
@@ -161,11 +162,11 @@ def _list_voters(group_id: int, record_date: datetime, opens: datetime, closes: 
             ~(has_alternate & rolls.is_away(SEAT.c.id, opens, closes)),
             SEAT.c.gone_at.is_not(None) & ~SEAT.c.lost_role,
             PRESENT & has_vote(SEAT),
-            sa.case((~HAS_COME, SEAT.c.held_since)),
+            sa.case((SEAT.c.invitation != sa.literal(Invitation.NONE.value), SEAT.c.held_since)),
         )
         .select_from(then)
         .outerjoin(STAKEHOLDER, STAKEHOLDER.c.id == stakeholder_id)
-        .join(SEAT, SEAT.c.id == newest.correlate(then).scalar_subquery())
+        .join(SEAT, SEAT.c.id == newest_id)
         .where(
             then.c.group_id == group_id,
             then.c.held_since <= record_date,

@@ -56,6 +56,7 @@ from storage.polls import (
     rolls,
     secret_ballots,
 )
+from storage.polls.office_votes import Roll
 from storage.polls.polls import Poll
 from storage.polls.readings import Asked
 from storage.session import Session
@@ -186,7 +187,7 @@ def _written_parts(tx: Session, like: Poll) -> str:
 
 def open_for(call: Call[Session], ready: Draft) -> Poll:
     """Opens a poll for another feature."""
-    return open_now(call, add_poll(call, ready), ready.roll, call.seat.number)
+    return open_now(call, add_poll(call, ready), ready.roll, call.seat.number, ready.office_roll)
 
 
 def channel_added(call: Call[Session], event: ChannelAdded) -> None:
@@ -221,15 +222,20 @@ def _add_parts(tx: Session, whole: Poll, told: Iterable[PartText]) -> None:
         parts.add(tx, whole, own)
 
 
-def open_now(call: Call[Session], poll: Poll, roll: tuple[RollSize, ...], by: int | None) -> Poll:
+def open_now(
+    call: Call[Session],
+    poll: Poll,
+    roll: tuple[RollSize, ...],
+    by: int | None,
+    office_roll: Roll | None = None,
+) -> Poll:
     """From here on, who can vote and the rules are fixed. `by`: the participant who opens it; None for a timer."""
     tx, at, group_id, closes_at = call.tx, call.at, poll.group_id, poll.closes_at
     roll = () if poll.asks_everybody else roll
-    rules = with_turnout(tx, poll, at, closes_at)
+    rules = with_turnout(tx, poll, at, closes_at, office_roll=office_roll)
     if rules.turnout > roll_total(roll).seats:  # Who sent the others away gets advice only.
         polls.change(tx, poll.id, binding=False)
     values = {"state": State.OPEN.value, "roll": roll_as_json(roll), "opens_at": at, "closes_at": closes_at}
-    office_roll = office_votes.make_roll(tx, group_id, at, closes_at) if poll.people else None
     unmet = office_roll.reserved if office_roll else marks.unmet(tx, group_id)
     values["marks"] = str(KeptPlaces(unmet)) if roll else ""
     polls.change(tx, poll.id, rules=json.dumps(rules.to_json()), **values)

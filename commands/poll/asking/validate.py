@@ -31,7 +31,9 @@ from commands.poll.rules.terms import RollSize, Rules, roll_total
 from commands.poll.rules.thresholds import BadFraction, Threshold
 from commands.poll.values import Reasons, State, Visibility
 from commands.poll.voting.eligibility import count_office_roll, roll_now
+from storage.polls import office_votes
 from storage.polls.charters import StoredCharter
+from storage.polls.office_votes import Roll
 from storage.polls.polls import Poll, to_everybody
 from storage.polls.readings import Asked
 from storage.session import Session
@@ -51,6 +53,8 @@ class Draft:
     """The charter in force; its rules bind the poll where it `applies`."""
     applies: bool
     parts: tuple[PartText, ...] = ()
+    office_roll: Roll | None = None
+    """The voters, if it is a vote about an office."""
 
 
 def draft(
@@ -110,8 +114,13 @@ def draft(
     if visibility is Visibility.SECRET:
         rules = replace(rules, secret=True, publish=command.publish)
     roll: tuple[RollSize, ...] = ()
+    office_roll = office_votes.make_roll(call.tx, call.group.id, opens_at, closes_at) if for_office else None
     if not to_everybody(method):
-        roll = (count_office_roll if for_office else roll_now)(call.tx, call.group.id, opens_at, closes_at)
+        roll = (
+            count_office_roll(call.tx, call.group.id, office_roll)
+            if office_roll
+            else roll_now(call.tx, call.group.id, opens_at, closes_at)
+        )
         _check_roll(rules, roll, bounds if base else None, binding=binding)
     poll = Poll(
         key=call.key(),
@@ -133,7 +142,9 @@ def draft(
         closes_at=closes_at,
         parts=len(parts),
     )
-    return Draft(poll=poll, roll=roll, bounds=bounds, applies=base is not None, parts=parts)
+    return Draft(
+        poll=poll, roll=roll, bounds=bounds, applies=base is not None, parts=parts, office_roll=office_roll
+    )
 
 
 def is_check_in(command: Open) -> bool:

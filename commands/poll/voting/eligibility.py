@@ -11,7 +11,7 @@ from bot.feature import Call, MembersChanged, SeatGiven
 from bot.people import Stage
 from bot.record.chain import Canonical
 from bot.text import Plural, Words
-from commands.poll.details import open_polls, roll_as_json, roll_of, rules_of
+from commands.poll.details import open_polls, roll_as_json, roll_of
 from commands.poll.managing import add_entry
 from commands.poll.rules.terms import KeptPlaces, RollSize, with_substitute, without_member
 from commands.poll.voting import awaited
@@ -25,7 +25,6 @@ from storage.polls import (
     alternates,
     ballots,
     objections,
-    office_votes,
     parts,
     polls,
     rolls,
@@ -33,6 +32,7 @@ from storage.polls import (
     speakers,
 )
 from storage.polls.alternates import OffReason, ReplacedMember, StandIn
+from storage.polls.office_votes import Roll
 from storage.polls.polls import Poll
 from storage.session import Session
 
@@ -44,11 +44,8 @@ def roll_now(tx: Session, group_id: int, opens_at: datetime, closes_at: datetime
     return _arrange(tx, group_id, (RollSize(*size) for size in here), marks.unmet(tx, group_id))
 
 
-def count_office_roll(
-    tx: Session, group_id: int, opens_at: datetime, closes_at: datetime
-) -> tuple[RollSize, ...]:
-    """Return the size of each stakeholder group on the roll of a vote about an office that opens now."""
-    roll = office_votes.make_roll(tx, group_id, opens_at, closes_at)
+def count_office_roll(tx: Session, group_id: int, roll: Roll) -> tuple[RollSize, ...]:
+    """Return the size of each stakeholder group on the roll of a vote about an office."""
     present = [voter for voter in roll.voters if not voter.is_gone]
     total = Counter(voter.stakeholder for voter in present)
     available = Counter(voter.stakeholder for voter in present if voter.is_available)
@@ -203,7 +200,7 @@ def _admit(call: Call[Session], event: MembersChanged) -> None:
         if not admitted:
             continue
         polls.change(tx, poll.id, marks=str(places))
-        rules = (rules_of(poll) if poll.people else with_turnout(tx, poll, *time, asked_at(poll))).to_json()
+        rules = with_turnout(tx, poll, *time, asked_at(poll)).to_json()
         polls.change(tx, poll.id, roll=roll_as_json(tuple(now.values())), rules=json.dumps(rules))
         participants: list[Canonical] = [
             {"participant": place.number, "stakeholder": place.stakeholder} for place in admitted

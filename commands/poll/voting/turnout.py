@@ -13,22 +13,30 @@ from commands.poll.rules.methods import Method
 from commands.poll.rules.terms import Rules, read_rules
 from commands.poll.rules.turnout import Apart, Needed, after_workdays, needed
 from storage.groups import marks, people
-from storage.polls import about_people, office_votes, participation, rolls
+from storage.polls import about_people, participation, rolls
 from storage.polls.objections import PollObjections
+from storage.polls.office_votes import Roll
 from storage.polls.polls import Poll, PollBase
 from storage.session import Session
 
 
 def with_turnout(
-    tx: Session, poll: Poll, opens_at: datetime, closes_at: datetime, asked_at: datetime | None = None
+    tx: Session,
+    poll: Poll,
+    opens_at: datetime,
+    closes_at: datetime,
+    asked_at: datetime | None = None,
+    office_roll: Roll | None = None,
 ) -> Rules:
     """The rules of a poll with the number of votes that decides it, for the group as it is now. `asked_at`: when its
-    question was changed last, if it was."""
+    question was changed last, if it was. A vote about an office gets its number once, from its `office_roll`."""
     rules, turnout = read_rules(poll.rules), HALF if poll.needs_half else terms_of(tx, poll).turnout
-    if turnout is None or not poll.binding:
+    if turnout is None or not poll.binding or (poll.people and office_roll is None):
         return rules
-    if poll.people:
-        number = needed(turnout, _count_office_voters(tx, poll.group_id, opens_at, closes_at), rules.method)
+    if office_roll:
+        number = needed(
+            turnout, _count_office_voters(tx, poll.group_id, office_roll, closes_at), rules.method
+        )
     else:
         number = needed_in(tx, poll.group_id, turnout, rules.method, opens_at, closes_at)
     later = number.later if number.later < number.at_once else 0
@@ -37,13 +45,12 @@ def with_turnout(
     )
 
 
-def _count_office_voters(tx: Session, group_id: int, opens_at: datetime, closes_at: datetime) -> int:
+def _count_office_voters(tx: Session, group_id: int, roll: Roll, closes_at: datetime) -> int:
     """Count the people on whom the turnout of a vote about an office is based.
 
     A coordinator could invite dead addresses. So an invitation from after the group's first poll counts only once it
     is accepted.
     """
-    roll = office_votes.make_roll(tx, group_id, opens_at, closes_at)
     established_at = about_people.first_close(tx, group_id) or closes_at
     present = (voter for voter in roll.voters if not voter.is_gone)
     counted = sum(voter.invited_at is None or voter.invited_at < established_at for voter in present)
