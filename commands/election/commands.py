@@ -4,6 +4,7 @@ from datetime import datetime
 from enum import StrEnum
 from typing import Annotated
 
+from bot.auth import AuthLevel
 from bot.commands import (
     Begin,
     Choice,
@@ -130,6 +131,7 @@ class Withdraw(Command):
     title = submit = Text("Stand no longer")
     about = Text("Withdraw from an election, or decline a nomination")
     right = Right.SEATED
+    min_auth = AuthLevel.LINK
     example = "/election withdraw P-1"
 
     poll: Annotated[Poll, _poll]

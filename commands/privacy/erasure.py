@@ -18,11 +18,10 @@ from commands.privacy.commands import Anonymize, Erase
 from commands.privacy.show import was_erased
 from storage import delegations, offices, record
 from storage.db.normalize import folded
-from storage.groups import groups, people, seats, terms
+from storage.groups import groups, people, seats
 from storage.groups.seats import MemberSeat
 from storage.person import erasure, merge_people, personal_data
 from storage.person.personal_data import Part
-from storage.polls import about_people
 from storage.session import Session
 
 ERASED, LEFT, ANONYMIZED = "member.erased", "member.left", "member.anonymized"
@@ -72,8 +71,7 @@ def anonymize(call: Call[Session], command: Anonymize) -> Reply:
             )
         )
     if seat.until is None:
-        terms.guard(call, seat)
-        about_people.must_keep_vote(tx, seat)
+        offices.require_can_remove(call, seat)
     facts = {"participant": seat.number}
     record.append(
         tx, seat.group_id, ANONYMIZED, call.at, by=call.seat.number, subject=f"#{seat.number}", facts=facts

@@ -142,6 +142,9 @@ async def test_a_coordinators_link_neither_reads_nor_changes_a_secret_vote(site:
         "privacy erase": {"sure": "yes"},
         "member link": {},
         "member leave": {"sure": "yes"},
+        "member resign": {"sure": "yes"},
+        "member role": {"who": "Kofi", "role": "observer"},
+        "election withdraw": {"poll": "P-1"},
         "member alternate": {"who": "ben"},
         "account email": {},
     }.items():
