@@ -12,7 +12,7 @@ from bot.text import Bold, Code, Plural, Text
 from bot.text.phrases import first_few, lines, of_group
 from commands.decision.commands import ActionChoice, ReviewActions
 from commands.decision.views import button
-from storage import actions, news, notifications, record
+from storage import actions, notifications, record
 from storage.groups import groups, page, seats
 from storage.polls import decisions
 from storage.polls.decisions import Decision
