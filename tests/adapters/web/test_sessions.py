@@ -116,9 +116,13 @@ async def test_a_link_for_a_member_with_an_address_goes_only_to_that_address(sit
     assert "was sent a link today" in (await group.ana.says('/member link who:"Kaja"')).text
 
     assert "Only they can change" in (await group.ana.says(f'/member invite "Kaja" address:"{THIEF}"')).text
-    await group.ana.says(f'/member import "Kaja <{THIEF}>, civil society" send:yes')
     assert "only they can erase" in (await group.ana.says('/privacy anonymise "Kaja" sure:yes')).text
     assert THIEF not in await letters(site)
+
+    # An import identifies people by address, so this invites a second member with the same name.
+    await group.ana.says(f'/member import "Kaja <{THIEF}>, civil society" send:yes')
+    namesake = await sign_in(site, link_in((await letters(site))[THIEF]))
+    assert "You voted" not in await read_poll(namesake)
 
 
 @pytest.mark.parametrize("by_code", [False, True])
