@@ -8,7 +8,9 @@ from datetime import datetime, timedelta
 
 from bot.blocks import Block, Button, Buttons, Heading, Paragraph, Small, State, button
 from bot.commands import Need
+from bot.moments.descriptions import in_words
 from bot.moments.rhythm import Rhythm
+from bot.moments.rules import Freq
 from bot.offers import undo
 from bot.text import At, Text, When, Words, verbatim
 from bot.text.phrases import labelled
@@ -37,22 +39,38 @@ def _buttons(reminder: Reminder) -> Buttons:
     return Buttons(tuple(replace(each, about=verbatim(reminder.text)) for each in (done, later)))
 
 
-def _when(reminder: Reminder) -> Words:
-    if reminder.rhythm:
-        return Rhythm(reminder.rhythm).words()
+def _format_schedule(reminder: Reminder, reader_zone: str) -> Words:
+    """Describe when it is sent. A recurrence names its time zone if that is not the reader's."""
+    if not reminder.rhythm:
+        return _format_next_time(reminder)
+    rule = Rhythm(reminder.rhythm).parts
+    if not rule.zone and rule.freq is not Freq.HOURLY and reminder.zone != reader_zone:
+        rule = replace(rule, zone=reminder.zone)
+    return in_words(rule)
+
+
+def _format_next_time(reminder: Reminder) -> Words:
     return Text("{due}", due=When(reminder.due_at or reminder.anchor))
 
 
-def added(reminder: Reminder) -> tuple[Block, ...]:
+def added(reminder: Reminder, reader_zone: str) -> tuple[Block, ...]:
     stop = _button(reminder, Text("Stop"), "reminder cancel")
-    return *later(reminder), Buttons((*undo(stop.path, *stop.values), _edit(reminder)))
+    promise = _render_promise(reminder, _format_schedule(reminder, reader_zone))
+    return promise, Buttons((*undo(stop.path, *stop.values), _edit(reminder)))
 
 
-def later(reminder: Reminder) -> tuple[Block, ...]:
-    due, text = _when(reminder), reminder.text
+def render_next_time(reminder: Reminder, reader_zone: str) -> tuple[Block, ...]:
+    """Confirm the time of a reminder that was snoozed or restored, and its recurrence if it has one."""
+    promise = _render_promise(reminder, _format_next_time(reminder))
+    if not reminder.rhythm:
+        return (promise,)
+    return promise, Small(Text("It comes again {rhythm}.", rhythm=_format_schedule(reminder, reader_zone)))
+
+
+def _render_promise(reminder: Reminder, due: Words) -> Paragraph:
     if reminder.for_group:
-        return (Paragraph(Text("I will remind everybody here {due}: “{text}”", due=due, text=text)),)
-    return (Paragraph(Text("I will remind you {due}: “{text}”", due=due, text=text)),)
+        return Paragraph(Text("I will remind everybody here {due}: “{text}”", due=due, text=reminder.text))
+    return Paragraph(Text("I will remind you {due}: “{text}”", due=due, text=reminder.text))
 
 
 def ended(word: Words, reminder: Reminder) -> tuple[Block, ...]:
@@ -80,13 +98,15 @@ def need(reminder: Reminder) -> Need:
     return Need(text, _buttons(reminder).buttons, due=reminder.told_at or reminder.due_at, page=listed)
 
 
-def listed(reminders: Sequence[Reminder], changes: Collection[int], more: bool) -> tuple[Block, ...]:
+def listed(
+    reminders: Sequence[Reminder], changes: Collection[int], reader_zone: str, *, more: bool
+) -> tuple[Block, ...]:
     """`changes`: the ids of those that the reader may change."""
     if not reminders:
         return (Paragraph(Text("You have no reminders.")),)
     blocks: list[Block] = [Heading(Text("My reminders"))]
     for reminder in reminders:
-        text, due = reminder.text, _when(reminder)
+        text, due = reminder.text, _format_schedule(reminder, reader_zone)
         once = Text("{text}. {due}", text=text, due=due)
         blocks.append(Paragraph(Text("{text}, {rhythm}", text=text, rhythm=due) if reminder.rhythm else once))
         if reminder.id in changes:

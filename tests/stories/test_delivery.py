@@ -118,6 +118,52 @@ async def test_a_reminder_of_somebody_who_left_is_logged_as_dropped(tea: MixedWo
     assert await read_outcomes(tea, "ben", "N-1") == [("requested", "dropped", "not_a_member")]
 
 
+@pytest.mark.parametrize(("rejoins_after_days", "resumes"), [(4, True), (40, False)])
+async def test_a_repeating_reminder_resumes_if_its_author_rejoins_soon(
+    tea: MixedWorld, rejoins_after_days: int, resumes: bool
+) -> None:
+    await tea.says("ben", '/remind "Agenda" "every thursday 9:00"')
+    await tea.says("ben", '/remind "Slides" wednesday')
+    await tea.says("ben", "/member leave sure:yes")
+    await tea.world.passes(days=rejoins_after_days)
+    await tea.says("ben", '/member join "civil society"')
+    listed = (await tea.says("ben", "/reminder list")).text
+    assert ("Agenda" in listed, "Slides" in listed) == (resumes, False)
+    await tea.world.passes(days=14)
+    assert tea.list_times("ben", "Agenda") == (["Thu 10 09:00", "Thu 17 09:00"] if resumes else [])
+    assert (("requested", "sent", "scheduled") in await read_outcomes(tea, "ben", "N-1")) is resumes
+
+
+async def test_a_snoozed_repeating_reminder_arrives_at_the_confirmed_time(tea: MixedWorld) -> None:
+    await tea.says("ben", '/remind "Agenda" "every thursday 9:00"')
+    await until(tea, 3, 10)
+    await tea.says("ben", '/reminder snooze N-1 "in 1 hour"')
+    text = (await tea.says("ben", '/reminder snooze N-1 "5 december 15:00"')).text
+    assert "I will remind you Sat 5 Dec, 15:00" in text
+    assert "It comes again every Thursday at 09:00." in text
+    await until(tea, 11)
+    assert tea.list_times("ben", "Agenda") == ["Thu 3 09:00", "Sat 5 15:00", "Thu 10 09:00"]
+
+
+async def test_marking_a_repeating_reminder_as_done_ends_its_snooze(tea: MixedWorld) -> None:
+    await tea.says("ben", '/remind "Agenda" "every thursday 9:00"')
+    await until(tea, 3, 10)
+    await tea.says("ben", '/reminder snooze N-1 "in 1 hour"')
+    await tea.says("ben", "/reminder done N-1")
+    await until(tea, 11)
+    assert tea.list_times("ben", "Agenda") == ["Thu 3 09:00", "Thu 10 09:00"]
+
+
+async def test_a_repeating_reminder_names_its_time_zone_if_the_reader_has_another(tea: MixedWorld) -> None:
+    assert "at 09:00:" in (await tea.says("ben", '/remind "Own" "every thursday 9:00"')).text
+    await tea.says("ben", '/settings zone:"Asia/Kathmandu"')
+    await tea.says("ana", '/settings zone:"Pacific/Auckland"')
+    assert "at 09:00 UTC" in (await tea.says("ana", '/remind "All" "every friday 9:00" to:group')).text
+    assert (await tea.says("ben", "/reminder list")).text.count("at 09:00 UTC") == 2
+    await until(tea, 5)
+    assert tea.list_times("ben", "Own") + tea.list_times("#main", "All") == ["Thu 3 09:00", "Fri 4 09:00"]
+
+
 # Deadlines
 
 
