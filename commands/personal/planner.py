@@ -12,7 +12,7 @@ Running it again is always harmless.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime
 from hashlib import sha256
@@ -90,17 +90,18 @@ def run(
     obstacle = box.find_obstacle(now)
     held = {entry.thing: entry for entry in notifications.list_planned(tx, box.person_id)}
     absences = dict(seats.absences(tx, box.person_id, now))
+    items = news.list_notified(tx, box.person_id)
     # What never arrived is planned again as soon as the person can be reached.
-    notified = {
-        item.thing: item for item in news.list_notified(tx, box.person_id) if item.is_delivered or obstacle
-    }
+    notified = {item.thing: item for item in items if item.is_delivered or obstacle}
+    owed = {entry.thing for entry in held.values() if entry.kind is NotificationKind.NEW}
+    owed |= {item.thing for item in items if item.kind == NotificationKind.NEW and not item.is_delivered}
     # A timer always fires a little after its time. Planning from just before it keeps that time available.
     missed = [
         entry.send_at for entry in held.values() if entry.send_at <= now and entry.reason is not Reason.AWAY
     ]
     after = min(missed) - datetime.resolution if missed else now
 
-    planner = _Planner(box, now, after, notified, held, absences, urgent)
+    planner = _Planner(box, now, after, notified, held, owed, absences, urgent)
     plans = list(planner.plan(needs, updates))
     selected = _select(plans, now)
     if selected:
@@ -123,6 +124,8 @@ class _Planner:
     """The time to plan from. Anything planned up to `now` is due."""
     notified: Mapping[str, NotifiedItem]
     held: Mapping[str, Notification]
+    owed: Collection[str]
+    """The keys of announcements that were planned and have not arrived. They are sent even if no longer new."""
     absences: Mapping[int, datetime | None]
     """For each of the person's groups: when their absence ends, or None if they are present."""
     urgent: bool
@@ -141,7 +144,7 @@ class _Planner:
             (at for at in (need.due, need.expires) if at is not None and at > self.now), default=None
         )
         is_requested = earlier is not None and earlier.is_repeat_requested
-        is_announced = need.at_once or (box.by_mail and need.has_card)
+        is_announced = need.at_once or (box.by_mail and need.has_card) or key in self.owed
         is_new = is_requested or (is_announced and (earlier is None or earlier.words != fingerprint))
 
         def make(

@@ -294,6 +294,31 @@ async def test_repeated_changes_before_a_deadline_cause_one_message_an_hour(tea:
     assert "17:05" in tea.list_messages("ben", "Sync")[-1].text
 
 
+async def test_an_action_item_is_announced_after_long_downtime(tea: MixedWorld) -> None:
+    await tea.says("ana", '/action add "Draft" who:@ben')
+    await tea.switch_off(timedelta(days=13))
+    await until(tea, 28)
+    assert tea.list_times("ben", "Draft") == ["Mon 14 10:00"]
+
+
+@pytest.mark.parametrize(
+    ("before", "day", "after"),
+    [
+        ("messages:weekly", 6, 'quiet:"monday, tuesday, wednesday, thursday"'),
+        ("messages:channel", 10, "messages:daily"),
+    ],
+)
+async def test_a_change_of_settings_loses_no_announcement(
+    tea: MixedWorld, before: str, day: int, after: str
+) -> None:
+    await tea.says("ben", f"/settings {before}")
+    await tea.says("ana", '/action add "Draft" who:@ben')
+    await until(tea, day, 10)
+    await tea.says("ben", f"/settings {after}")
+    await until(tea, 28)
+    assert tea.list_times("ben", "Draft") == ["Fri 11 09:00"]
+
+
 # Digests
 
 
