@@ -319,6 +319,29 @@ async def test_a_change_of_settings_loses_no_announcement(
     assert tea.list_times("ben", "Draft") == ["Fri 11 09:00"]
 
 
+async def test_the_confirmation_of_an_action_item_names_an_absent_assignee(tea: MixedWorld) -> None:
+    await tea.says("ben", '/away until:"20 december"')
+    for line in ('/action add "Draft" who:@ben due:"11 december"', "/action remind A-1"):
+        assert "ben is away until Sun 20 Dec." in (await tea.says("ana", line)).text
+
+
+async def test_suspended_action_items_are_chased_only_after_they_are_kept(tea: MixedWorld) -> None:
+    for question in ("Old?", "New?"):
+        await pass_poll(tea, question)
+    await tea.says("ana", '/action add "Draft" who:@ben due:"4 december" poll:P-1')
+    await tea.says("ana", '/action add "Report" who:@ben due:"25 december" poll:P-1')
+    await until(tea, 2, 12)
+    await tea.says("ana", "/decision supersede D-1 D-2")
+    await until(tea, 18, 12)
+    assert tea.list_times("ana", "2 open action items") == ["Thu 3 09:00"]
+    refused = await tea.tries("ana", "/action remind A-1")
+    assert (refused.ok, "suspended" in refused.text) == (False, True)
+    await tea.says("ana", "/decision actions D-1 keep")
+    await until(tea, 29)
+    assert tea.list_times("ben", "Draft") == ["Wed 2 09:00", "Mon 21 09:00", "Mon 28 09:00"]
+    assert tea.list_times("ben", "Report") == ["Wed 2 09:00", "Thu 24 09:00", "Mon 28 09:00"]
+
+
 # Digests
 
 
