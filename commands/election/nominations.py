@@ -6,6 +6,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from typing import Any
 
+from bot.blocks import Paragraph, Small
 from bot.boundary import Form, Reply
 from bot.commands import Named, Need
 from bot.feature import Call
@@ -13,7 +14,7 @@ from bot.refusals import Refusal, malformed
 from bot.text import Text, verbatim
 from commands.election import names, vacancies, views
 from commands.election.commands import Stand, Withdraw
-from storage import notifications, record
+from storage import news, notifications, record
 from storage.groups import groups, seats
 from storage.polls import elections
 from storage.polls.elections import Election, Stage
@@ -86,9 +87,16 @@ def _nominate_other(call: Call[Session], poll: Poll, who: Named, reason: str) ->
     else:
         elections.change(tx, nominee, **values)
     notifications.wake(tx, seat.person_id, call.at, urgent=True)
-    return Reply.of(
-        Text("{name} has been asked, and is listed as a candidate after accepting.", name=seat.name)
+    asked = Text("{name} has been asked, and is listed as a candidate after accepting.", name=seat.name)
+    box = news.mailbox(tx, seat.person_id)
+    is_away = dict(seats.absences(tx, seat.person_id, call.at)).get(poll.group_id) is not None
+    if box is not None and box.takes(call.at) and not is_away:
+        return Reply.of(asked)
+    # A nomination is private, so the channel cannot name the nominee instead.
+    unreached = Text(
+        "{name} gets no private message at present. Tell them to look in their inbox.", name=seat.name
     )
+    return Reply((Paragraph(asked), Small(unreached)))
 
 
 def require_can_withdraw(call: Call[Session], poll: Poll) -> None:

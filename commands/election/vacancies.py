@@ -163,7 +163,7 @@ def list_inbox_items(call: Call[Session], election: Election) -> Iterator[Need]:
     poll = names.last_poll(tx, election.key)
     elsewhere = groups.elsewhere(tx, call.group_or_none, election.group_id)
     for leaver, successor in zip(_list_leavers(tx, election, everybody), offered, strict=False):
-        deadline = (successor.offered_at or call.at) + OFFER_PERIOD
+        deadline = min((successor.offered_at or call.at) + OFFER_PERIOD, election.until)
         if successor.participant == seat.number:
             yield views.render_offer(poll, election, deadline, elsewhere)
         elif seat.coordinates:

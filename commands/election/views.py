@@ -170,6 +170,7 @@ def render_nomination(poll: PollBase, nominator: str, reason: str, elsewhere: st
         of_group(elsewhere, lines(text, said(reason)) if reason else text),
         make_answer_buttons(poll),
         due=poll.closes_at,
+        has_reminder=True,
         key=f"{poll.key} nomination",
         page=poll.short,
     )
@@ -207,6 +208,7 @@ def render_offer(poll: PollBase, election: Election, deadline: datetime, elsewhe
         of_group(elsewhere, text),
         make_answer_buttons(poll),
         due=deadline,
+        has_reminder=True,
         names=True,
         key=f"{poll.key} offer",
         page=poll.short,

@@ -72,7 +72,7 @@ def open_recall(call: Call[Session], holder: MemberSeat | None, by: Named | None
     Raises:
         Refusal: There is no such office, the successor cannot take it, or the question was asked recently.
     """
-    tx, group, proposer = call.tx, call.group, _find_own_seat(call)
+    group, proposer = call.group, _find_own_seat(call)
     assert proposer is not None, "the permission was checked"
     role, roll = _get_office(call, holder), _make_roll(call)
     successor = _get_successor(call, by, proposer, roll)
@@ -97,10 +97,20 @@ def open_recall(call: Call[Session], holder: MemberSeat | None, by: Named | None
     )
     for seat in filter(None, (holder, successor)):
         if seat.id != proposer.id:
-            notifications.wake(tx, seat.person_id, call.at, urgent=True)
+            _notify_party(call, poll, seat)
     decide = Text("Members vote until {closes}. Nothing changes before then.", closes=At(poll.closes_at))
     back = undo("poll withdraw", *group.mark, ("poll", poll.key))
     return Reply((State(Text("Posted:"), verbatim(poll.question)), Paragraph(decide), Buttons(back)))
+
+
+def _notify_party(call: Call[Session], poll: PollBase, seat: MemberSeat) -> None:
+    """Tell somebody at once that the question names them: with their ballot, or with a notice if they have no vote."""
+    tx = call.tx
+    tx.flush()  # The poll's audit entry is read below.
+    can_vote = rolls.by_number(tx, poll.id, seat.number) is not None
+    if not can_vote and (entry := record.latest_of_kind(tx, poll.group_id, poll.short, "poll.opened")):
+        notices.tell(call, entry.seq, poll.question, [seat.person_id])
+    notifications.wake(tx, seat.person_id, call.at, urgent=True, repeat=poll.key if can_vote else "")
 
 
 def _make_question(recall: Recall) -> Text:

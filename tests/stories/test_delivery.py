@@ -342,6 +342,70 @@ async def test_suspended_action_items_are_chased_only_after_they_are_kept(tea: M
     assert tea.list_times("ben", "Report") == ["Wed 2 09:00", "Thu 24 09:00", "Mon 28 09:00"]
 
 
+# Offices
+
+
+async def test_a_nominee_is_asked_at_once_and_reminded_until_they_answer(tea: MixedWorld) -> None:
+    await tea.says("cleo", '/member join "government"')
+    await tea.invite("ana", "eve")
+    await tea.says("ana", '/election open "Who?" facilitator until:2028-12-31 closes:"11 december 12:00"')
+    for name in ("cleo", "eve"):
+        assert "no private message" not in (await tea.says("ben", f"/election nominate @{name}")).text
+    await until(tea, 7)
+    await tea.says("cleo", "/election withdraw P-1")
+    await until(tea, 14)
+    assert tea.list_times("cleo", "nominated you") == ["Tue 1 10:00"]
+    assert tea.list_times("eve", "nominated you") == ["Tue 1 10:00", "Thu 10 09:00"]
+
+
+@pytest.mark.parametrize("line", ["/settings messages:channel", '/away until:"20 december"'])
+async def test_a_nominator_is_told_if_the_nominee_gets_no_message(tea: MixedWorld, line: str) -> None:
+    await tea.says("ben", line)
+    await tea.says("ana", '/election open "Who?" facilitator until:2028-12-31 closes:"11 december 12:00"')
+    assert "ben gets no private message" in (await tea.says("ana", "/election nominate @ben")).text
+
+
+@pytest.mark.parametrize(
+    ("term_end", "deadline", "reminder"),
+    [("2028-12-31", "Thu 24 Dec", "Wed 23 09:00"), ("2026-12-18", "Fri 18 Dec", "Thu 17 09:00")],
+)
+async def test_the_offer_of_a_vacant_seat_has_a_reminder(
+    tea: MixedWorld, term_end: str, deadline: str, reminder: str
+) -> None:
+    await tea.says("cleo", '/member join "government"')
+    await tea.says("ana", f'/election open "Who?" facilitator until:{term_end} closes:"in 2 days"')
+    for name in ("ben", "cleo"):
+        await tea.says(name, '/election stand P-1 "I stand."')
+    await until(tea, 3, 12)
+    for name in ("ana", "ben", "cleo"):
+        await tea.says(name, '/poll vote P-2 "ben > cleo"')
+    await until(tea, 10, 12)
+    await tea.says("ben", "/member resign")
+    await until(tea, 31)
+    assert tea.list_times("cleo", f"Answer by {deadline}") == ["Fri 11 09:00", reminder]
+
+
+async def test_a_recall_is_announced_at_once_to_its_parties_and_to_excluded_voters(tea: MixedWorld) -> None:
+    for name in ("cleo", "dan", "fay"):
+        await tea.says(name, '/member join "government"')
+    await until(tea, 21, 10)
+    await tea.says("ana", "/member role @dan observer")
+    await tea.says("ben", "/member replace @ana by:@cleo")
+    await until(tea, 27)
+    for name in ("ana", "cleo", "dan"):
+        assert tea.list_times(name, "Shall cleo") == ["Mon 21 10:00", "Fri 25 09:00"]
+    assert tea.list_times("fay", "Shall cleo") == ["Fri 25 09:00"]
+
+
+async def test_an_office_holder_without_a_vote_is_told_of_their_recall(tea: MixedWorld) -> None:
+    await tea.says("zoe", '/member join "government"')
+    await tea.says("ana", "/member role @zoe coordinator vote:no")
+    await until(tea, 21, 10)
+    await tea.says("ben", "/member replace @zoe")
+    await until(tea, 27)
+    assert tea.list_times("zoe", "Shall ben coordinate instead of zoe?") == ["Mon 21 10:00"]
+
+
 # Digests
 
 

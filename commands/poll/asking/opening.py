@@ -257,7 +257,7 @@ def open_now(
         notifications.wake_email_members(tx, group_id, at)
     for voter in office_roll.voters if office_roll else ():
         if not voter.has_vote_now:  # They have no other reason to look.
-            notifications.wake(tx, voter.person_id, at, urgent=True)
+            notifications.wake(tx, voter.person_id, at, urgent=True, repeat=poll.key)
     if poll.parts:
         parts.follow(tx, poll.id)
     language = people.group_of(tx, group_id).language
