@@ -16,6 +16,7 @@ from bot.text.phrases import labelled, lines
 from commands.digest.content import WEEK, items_of
 from commands.digest.views import format_period
 from storage import news
+from storage.groups import seats
 from storage.session import Session
 
 FRESH: Final = timedelta(days=2)
@@ -36,9 +37,13 @@ def _find_period(reader: ReportContext[Session]) -> tuple[datetime, datetime] | 
     prefix = _make_key(reader.group.id, None)
     sent = [item.thing for item in news.list_notified(reader.tx, box.person_id) if item.is_delivered]
     ends = {datetime.fromisoformat(key.removeprefix(prefix)) for key in sent if key.startswith(prefix)}
-    start = max(ends - {end}, default=rhythm.get_last_by(rhythm.day(end) - DAY))
-    # After a change of settings the new hour may follow closely on a digest at the old one.
-    return (start, end) if end - start > FRESH else None
+    if start := max(ends - {end}, default=None):
+        # After a change of settings the new hour may follow closely on a digest at the old one.
+        return (start, end) if end - start > FRESH else None
+    # Their first digest also covers those that they missed since joining, such as during an absence.
+    seat = seats.latest(reader.tx, reader.group.id, box.person_id)
+    joined_at = max(seat.since, end - news.REMEMBERED) if seat else end
+    return min(joined_at, rhythm.get_last_by(rhythm.day(end) - DAY)), end
 
 
 def _make_key(group_id: int, end: datetime | None) -> str:

@@ -540,6 +540,16 @@ async def test_the_weekly_digest_is_emailed_at_the_readers_hour(
     assert tea.list_times("eve", "This week") == times
 
 
+async def test_the_first_weekly_digest_covers_those_missed_during_an_absence(tea: MixedWorld) -> None:
+    await tea.invite("ana", "eve")
+    await tea.says("eve", '/away until:"20 december"')
+    await until(tea, 2)
+    await pass_poll(tea, "Adopt?")
+    await until(tea, 29)
+    (digest,) = tea.list_messages("eve", "Adopt?")
+    assert "Period: Tue 1 Dec to Mon 21 Dec." in digest.text
+
+
 async def test_an_earlier_email_on_monday_does_not_move_the_weekly_digest(tea: MixedWorld) -> None:
     await tea.invite("ana", "eve")
     await until(tea, 7, 7)
