@@ -19,9 +19,8 @@ ASKED_FIRST: Final = frozenset(("discord",))
 """Platforms on which nobody is written to before they agreed."""
 MAILED: Final = "web"
 """The platform whose people are told by e-mail. They see no cards in a channel."""
-MESSAGES: Final = ("settings", {"messages": "daily"})
 NO_MESSAGES: Final = ("settings", {"messages": "channel"})
-"""The commands by which somebody wants messages, or none: path and values."""
+"""The path and arguments of the command that turns private messages off."""
 
 
 class Frequency(StrEnum):
