@@ -16,6 +16,7 @@ from storage.db.prepared import Statement, insert
 from storage.db.query import row
 from storage.db.transaction import Transaction
 from storage.groups import links
+from storage.groups.tables import ACCOUNT, HAS_ACCOUNT
 
 
 class DelegationRow(Model, table=True):
@@ -29,6 +30,10 @@ class DelegationRow(Model, table=True):
 
 DELEGATION = table(DelegationRow)
 _ADD = insert(DelegationRow, "account", "issuer_number")
+IS_DELEGATED = sa.exists().where(DELEGATION.c.account == ACCOUNT.c.ref).correlate_except(DELEGATION)
+"""The condition that an `ACCOUNT` row is delegated."""
+HAS_OWN_ACCOUNT = HAS_ACCOUNT.where(~IS_DELEGATED)
+"""The condition that the holder of a `SEAT` row has a chat account or an email address."""
 
 
 def add(tx: Transaction, account: AccountRef, issuer_number: int) -> None:
