@@ -15,11 +15,12 @@ from bot.people import Group, Person, Role, Stage, higher
 from bot.refusals import Refusal, not_allowed
 from bot.text import Code, Text, Words
 from bot.text.seat_words import role_words, term_day
-from storage import outbox, record
+from storage import delegations, outbox, record
 from storage.db.transaction import Transaction
-from storage.groups import disqualifications, groups, seats, terms
+from storage.groups import disqualifications, groups, links, seats, terms
 from storage.groups.seats import MemberSeat
 from storage.groups.terms import Position
+from storage.person import erased_accounts
 from storage.polls import elections, office_votes, rolls
 from storage.polls.office_votes import OfficeVote
 from storage.polls.polls import PollBase
@@ -97,6 +98,18 @@ def is_protected(call: Caller, seat: MemberSeat) -> bool:
     return has_mandate(seat, call.at) or (is_established and get_office(seat) is Role.COORDINATOR)
 
 
+def is_disqualified(call: Caller, person_id: int, role: Role) -> bool:
+    """Return whether only a vote can give a person this role, because of an earlier vote."""
+    own = disqualifications.find_end(call.tx, call.group.id, person_id, role, call.at)
+    return bool(own or _find_end_after_erasure(call, person_id, role))
+
+
+def _find_end_after_erasure(call: Caller, person_id: int, role: Role) -> datetime | None:
+    """Nothing says who an erased member was, so their disqualification applies to every account that was erased."""
+    end = disqualifications.find_end_for_erased(call.tx, call.group.id, role, call.at)
+    return end if end and erased_accounts.among(call.tx, links.accounts(call.tx, person_id)) else None
+
+
 def is_extension(seat: MemberSeat, wanted: Position) -> bool:
     """Return whether a member would keep their role for longer."""
     if wanted.role is not seat.role or seat.term_until is None:
@@ -139,6 +152,8 @@ def require_can_change(
         _require_not_protected(call, seat)
     if not is_own or holds_office(seat) or is_office(wanted):
         _require_not_frozen(call, seat)
+    if authority is Authority.CALLER and not is_own and (wanted.role is Role.OBSERVER or not wanted.votes):
+        _require_no_nominations(call, seat)
     if authority is Authority.CALLER and (wanted.role.rank > seat.role.rank or is_extension(seat, wanted)):
         require_can_appoint(call, wanted.role, seat)
 
@@ -191,6 +206,17 @@ def require_not_involved(call: Caller, seat: MemberSeat) -> None:
     _require_not_frozen(call, seat)
     for vote in office_votes.list_pending(call.tx, seat.group_id):
         if seat.number == vote.poll.opener or rolls.by_number(call.tx, vote.poll.id, seat.number):
+            raise _make_frozen_error(seat, vote)
+    _require_no_nominations(call, seat)
+
+
+def _require_no_nominations(call: Caller, seat: MemberSeat) -> None:
+    """Protect the voters of an election that has no roll yet. Any of them may still want to stand."""
+    if not seat.votes or seat.role is Role.OBSERVER or seat.pending or seat.expected:
+        return
+    for vote in office_votes.list_pending(call.tx, seat.group_id):
+        is_voter = vote.poll.purpose == elections.CALL and seat.since <= vote.poll.opens_at
+        if is_voter and delegations.list_own_accounts(call.tx, seat.person_id):
             raise _make_frozen_error(seat, vote)
 
 
@@ -256,18 +282,28 @@ def _require_not_protected(call: Caller, seat: MemberSeat) -> None:
 
 
 def _require_qualified(call: Caller, person_id: int, role: Role) -> None:
-    end = disqualifications.find_end(call.tx, call.group.id, person_id, role, call.at)
+    own_end = disqualifications.find_end(call.tx, call.group.id, person_id, role, call.at)
+    end = own_end or _find_end_after_erasure(call, person_id, role)
     if end is None:
         return
     seat = seats.latest(call.tx, call.group.id, person_id)
-    assert seat is not None, "a disqualification belongs to a membership"
-    text = Text(
-        "{name} lost an office by a vote or resigned from an elected one."
-        " Until {day}, only a vote can make them {role}.",
-        name=seat.name,
-        day=term_day(end),
-        role=role_words(role),
-    )
+    assert seat is not None, "only a current or former member is checked"
+    if own_end:
+        text = Text(
+            "{name} lost an office by a vote or resigned from an elected one."
+            " Until {day}, only a vote can make them {role}.",
+            name=seat.name,
+            day=term_day(end),
+            role=role_words(role),
+        )
+    else:
+        text = Text(
+            "A former office holder has erased their data, and Convenor cannot rule out that this is {name}."
+            " Until {day}, only a vote can make them {role}.",
+            name=seat.name,
+            day=term_day(end),
+            role=role_words(role),
+        )
     new_election = button(Text("New election"), "election open", seat.group_id)
     raise not_allowed(
         text, make_proposal_button(call.group, seat) if role is Role.COORDINATOR else new_election
@@ -447,17 +483,6 @@ def require_can_hand_over(call: Caller, seat: MemberSeat, person_id: int | None 
     require_can_appoint(
         call, seat.role, seats.latest(call.tx, seat.group_id, person_id) if person_id else None
     )
-
-
-def hand_over(call: Caller, seat: MemberSeat, person_id: int | None = None) -> None:
-    """Prepare a membership for a new holder or account. If nobody had taken it up, its vote dates from now.
-
-    Raises:
-        Refusal: See `require_can_hand_over`.
-    """
-    require_can_hand_over(call, seat, person_id)
-    if seat.expected:
-        seats.change(call.tx, seat.id, held_since=call.at)
 
 
 def merge_offices(call: Caller, ended: MemberSeat, kept: MemberSeat) -> None:

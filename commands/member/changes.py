@@ -18,7 +18,7 @@ from storage.groups.seats import MemberSeat
 from storage.groups.terms import Position
 from storage.person import personal_data
 from storage.person.erasure import erase
-from storage.polls import secret_ballots
+from storage.polls import ballots, secret_ballots
 from storage.record import append
 from storage.session import Session
 
@@ -131,12 +131,13 @@ def reassign(call: Call[Session], seat: MemberSeat, person_id: int) -> None:
         Refusal: See `offices.require_can_hand_over`.
     """
     tx = call.tx
-    offices.hand_over(call, seat, person_id)
+    offices.require_can_hand_over(call, seat, person_id)
     delegations.revoke(tx, seat.person_id, call.at)
     secret_ballots.set_final(tx, seat.group_id, seat.id)
+    ballots.mark_inherited(tx, seat.group_id, seat.number)
     if not links.accounts(tx, seat.person_id):  # A listed name's placeholder is about to be deleted.
         notifications.delete_all(tx, seat.person_id)
-    seats.reassign(tx, seat, person_id)
+    seats.reassign(tx, seat, person_id, call.at)
     notifications.wake(tx, person_id, call.at)
     if links.accounts(tx, seat.person_id) and not personal_data.parts(tx, seat.person_id):
         erase(tx, seat.person_id, {}, (), call.at, call.key())

@@ -1,5 +1,6 @@
 """People who cannot be appointed to an office for a time, because that would reverse a vote."""
 
+from collections.abc import Iterable
 from datetime import datetime
 
 import sqlalchemy as sa
@@ -11,7 +12,7 @@ from storage.db.base import KeptText, Model, moment, personal, table
 from storage.db.prepared import Statement, insert
 from storage.db.query import rows, writes
 from storage.db.transaction import Transaction
-from storage.groups.tables import SEAT
+from storage.groups.tables import PERSON, SEAT
 
 
 class DisqualificationRow(Model, table=True):
@@ -24,7 +25,7 @@ class DisqualificationRow(Model, table=True):
 
     id: int | None = Field(default=None, primary_key=True)
     seat_id: int = personal(
-        Text("offices that only a vote can give back to you"), foreign_key="seat.id", index=True
+        Text("offices that only a vote can give back to you"), kept=True, foreign_key="seat.id", index=True
     )
     role: KeptText
     until: datetime = moment()
@@ -65,7 +66,25 @@ def _list_current(group_id: int, person_id: int, now: datetime) -> Statement:
     return query.where(own, DISQUALIFICATION.c.until > now)
 
 
+@rows(tuple)
+def _list_erased(group_id: int, now: datetime) -> Statement:
+    return (
+        sa.select(DISQUALIFICATION.c.role, DISQUALIFICATION.c.until)
+        .join_from(DISQUALIFICATION, SEAT, SEAT.c.id == DISQUALIFICATION.c.seat_id)
+        .join(PERSON, PERSON.c.id == SEAT.c.person_id)
+        .where(SEAT.c.group_id == group_id, PERSON.c.name == sa.literal(""), DISQUALIFICATION.c.until > now)
+    )
+
+
 def find_end(tx: Transaction, group_id: int, person_id: int, role: Role, now: datetime) -> datetime | None:
     """Return when a person can next be appointed to a role, or None if they can be now."""
-    current = _list_current(tx, group_id, person_id, now)
+    return _find_latest(_list_current(tx, group_id, person_id, now), role)
+
+
+def find_end_for_erased(tx: Transaction, group_id: int, role: Role, now: datetime) -> datetime | None:
+    """Return until when any erased member of a group is disqualified from a role, or None if none is."""
+    return _find_latest(_list_erased(tx, group_id, now), role)
+
+
+def _find_latest(current: Iterable[tuple[str, datetime]], role: Role) -> datetime | None:
     return max((until for barred, until in current if Role(barred).rank <= role.rank), default=None)

@@ -13,9 +13,10 @@ from bot.people import Invitation, Role
 from storage.db.prepared import Statement, insert
 from storage.db.query import one, rows
 from storage.db.transaction import Transaction
+from storage.delegations import HAS_OWN_ACCOUNT
 from storage.groups import marks
 from storage.groups.alternates import ALTERNATE
-from storage.groups.tables import GROUP, HAS_ACCOUNT, PRESENT, SEAT, STAKEHOLDER
+from storage.groups.tables import GROUP, PRESENT, SEAT, STAKEHOLDER
 from storage.groups.voter_history import RECORD_PERIOD, VOTER_HISTORY, has_vote
 from storage.polls import elections, rolls
 from storage.polls.alternates import OffReason
@@ -174,7 +175,7 @@ def _list_voters(group_id: int, record_date: datetime, opens: datetime, closes: 
             then.c.gone_at.is_(None) | (then.c.gone_at > record_date),
             on_record_date(VOTER_HISTORY.c.had_vote, has_vote(then)),
             SEAT.c.until.is_(None) | SEAT.c.removed | SEAT.c.lost_role,
-            HAS_ACCOUNT,  # A coordinator decides who gets a membership that is only a name on a list.
+            HAS_OWN_ACCOUNT,  # A coordinator decides who uses any other membership.
         )
         .order_by(then.c.id)
     )
