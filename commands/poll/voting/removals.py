@@ -3,8 +3,6 @@ here."""
 
 from __future__ import annotations
 
-from datetime import timedelta
-
 from bot.blocks import Block, Buttons, Paragraph
 from bot.feature import Call, MembersRemoved, RelatedDetails
 from bot.record.chain import Canonical
@@ -15,15 +13,13 @@ from commands.poll.details import open_polls, roll_as_json, roll_of
 from commands.poll.managing import add_entry
 from commands.poll.results.outcome import outcome_of
 from commands.poll.rules.terms import without_member
-from commands.poll.values import ChangeKind
+from commands.poll.values import TIME_AFTER_RECOUNT, ChangeKind
 from commands.poll.views.words import ask_again
 from commands.poll.voting.vote import remove_vote
 from storage.polls import alternates, parts, polls, rolls
 from storage.polls.polls import Poll
 from storage.session import Session
 
-TIME_TO_VOTE = timedelta(days=1)
-"""How long a poll stays open at least after votes were taken out of it."""
 _TOLD = 5
 """Closed polls that a coordinator is told of."""
 
@@ -61,7 +57,7 @@ def _take_out(call: Call[Session], poll: Poll, participants: tuple[int, ...]) ->
     if not gone:
         return
     polls.change(tx, poll.id, roll=roll_as_json(roll))
-    until = max(poll.closes_at, call.at.replace(second=0, microsecond=0) + TIME_TO_VOTE)
+    until = max(poll.closes_at, call.at.replace(second=0, microsecond=0) + TIME_AFTER_RECOUNT)
     facts = stay_open(call, poll, until) if until > poll.closes_at else {}
     add_entry(call, poll, "poll.recounted", call.seat.number, {"participants": gone, **facts})
 
