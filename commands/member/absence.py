@@ -22,6 +22,7 @@ from commands.member.commands import Away, Back
 from commands.member.lookup import seat_of
 from commands.member.rules import Span, taken_back, united, without
 from commands.member.views import members as views
+from storage import offices
 from storage.groups import groups, seats
 from storage.groups.seats import MemberSeat
 from storage.session import Session
@@ -40,6 +41,8 @@ def away(call: Call[Session], command: Away) -> Reply:
     own = seat.id == call.seat.id
     if not own and not call.coordinates:
         raise not_allowed(Text("Only a coordinator can say this for others."))
+    if not own:  # Ending an absence voids the alternate's secret vote, and starting one stops reminders.
+        offices.require_not_involved(call, seat)
     zone = call.reader.zone
     since = command.since or midnight(call.at, zone)
     span = since, command.until

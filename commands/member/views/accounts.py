@@ -91,6 +91,7 @@ def link_for(name: str, link: str, code: str) -> Reply:
             " A secret vote that is cast through this one cannot be shown or changed.",
             name=name,
         ),
+        Text("To vote in elections and recalls, {name} needs an email address or a chat account.", name=name),
     )
     again = Text("You were given the link already. Make a new one if you lost it.")
     return Reply(tuple(map(Paragraph, sentences)), instead=(Paragraph(again),))
