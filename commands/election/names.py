@@ -12,7 +12,7 @@ from bot.budgets import Budget, must_have_left, today
 from bot.commands import Need
 from bot.daily import DAY, MAILED
 from bot.endings import changed_since, undo_step
-from bot.feature import Call
+from bot.feature import Call, passes
 from bot.moments.zones import end_of_day, midnight
 from bot.people import Group, Role
 from bot.people import Stage as GroupStage
@@ -109,7 +109,8 @@ def _begin(call: Call[Session], election: Election, question: str, closes: datet
     is_guarded = (
         election.gives is Role.COORDINATOR or offices.has_mandate(seat, call.at) for seat in at_stake
     )
-    if is_established and closes < call.at + WEEK - LEEWAY and any(is_guarded):
+    is_short = _is_short(call.at, closes)
+    if is_established and is_short and any(is_guarded):
         text = Text(
             "This election can end the term of a coordinator or an elected member. Give people a week to stand."
         )
@@ -119,6 +120,9 @@ def _begin(call: Call[Session], election: Election, question: str, closes: datet
         if other.role == election.role and (last.ended_at is None or consequences.waits_for_draw(tx, last)):
             text = Text("An election for this role is not over yet.")
             raise Refusal(text, buttons=(views.details_button(last),))
+    if is_established and is_short and not passes(offices.require_can_appoint, call, election.gives):
+        text = Text("Members choose the coordinators of this group. Give people a week to stand.")
+        raise malformed("closes", text)
     poll = asking.ask_for_names(call, question, closes, purpose=elections.CALL, subject=election.key)
     election = elections.add(tx, election)
     for seat in at_stake:
@@ -129,6 +133,11 @@ def _begin(call: Call[Session], election: Election, question: str, closes: datet
     record.note(call, "election.called", poll, facts)
     notifications.wake_email_members(tx, group.id, call.at)
     return views.posted(poll, election, at_stake)
+
+
+def _is_short(opens: datetime, closes: datetime) -> bool:
+    """Return whether nominations, and therefore the vote, are so short that most members could miss them."""
+    return closes < opens + WEEK - LEEWAY
 
 
 def vote_closes(
@@ -199,13 +208,22 @@ def require_eligible(call: Call[Session], poll: Poll, election: Election, seat: 
     """Check that a member can be a candidate.
 
     Raises:
-        Refusal: They have a higher role, or their organisation has reached its seat limit.
+        Refusal: They have a higher role, their organisation has reached its seat limit, or a short election would
+            reverse a vote against them.
     """
     is_own = seat.id == call.seat.id
     if seat.role.rank > election.gives.rank:
         if is_own:
             raise Refusal(Text("You have a higher role already, so you cannot stand for this one."))
         raise Refusal(Text("{name} has a higher role already. Name somebody else.", name=seat.name))
+    if _is_short(poll.opens_at, poll.closes_at) and offices.is_disqualified(
+        call, seat.person_id, election.gives
+    ):
+        text = Text(
+            "Only an election with a week of nominations can return {name} to office. Ask a facilitator to open one.",
+            name=seat.name,
+        )
+        raise Refusal(text, buttons=(views.details_button(poll),))
     staying = holders(call.tx, election, but=(*list_at_stake(call.tx, election), seat))
     if not room_of_organisations(election, staying)(seat.affiliation):
         text = Text(

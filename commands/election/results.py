@@ -49,6 +49,7 @@ def _disqualify_rejected(call: Call[Session], election: Election) -> None:
             and (seat := seats.last_of(call.tx, election.group_id, each.participant))
         ):
             offices.disqualify(call, seat, election.gives, election.until)
+            elections.forfeit_vacancies(call.tx, election.group_id, each.participant, election.role)
 
 
 def _is_for_officers(election: Election) -> bool:
@@ -154,13 +155,15 @@ def _give_places(call: Call[Session], event: asking.ConsequenceDue, election: El
             Text("The term is over already. Begin a new election."),
             buttons=(views.elect_button(poll.group_id),),
         )
+    going = [each for each in everybody if each.at_stake and each not in won]
+    for each in going:  # Before this election has runners-up, so that only earlier ones are affected.
+        elections.forfeit_vacancies(tx, election.group_id, each.participant, election.role)
     for rank, equals in enumerate(event.behind, len(won) + 1):
         for index in equals:
             elections.change(tx, by_option[index], rank=rank)
     for rank, each in enumerate(won, 1):
         give_place(call, poll, election, each, "election.won")
         elections.change(tx, each, stage=Stage.ELECTED.value, rank=rank, has_place=True)
-    going = [each for each in everybody if each.at_stake and each not in won]
     for each in going:
         _end_term(call, poll, election, each)
     room_of = names.room_of_organisations(election, names.holders(tx, election))
