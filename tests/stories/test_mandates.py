@@ -221,6 +221,32 @@ async def test_stepping_down_does_not_escape_a_recall(world: World, escape: str)
     assert "lost an office by a vote" in await refuse(ana, "/member role @ben coordinator")
 
 
+@pytest.mark.parametrize("is_before_result", [False, True])
+async def test_erasure_does_not_escape_a_recall(world: World, is_before_result: bool) -> None:
+    ana, ben, chi, dan, eve, _, gus = await with_elected(world, "facilitator")
+    await accept(ben, "/member replace @gus")
+    await cast("P-4", "yes", ben, chi, dan, eve)
+    if not is_before_result:
+        await finish(world)
+    await accept(gus, "/privacy erase sure:yes")
+    await finish(world)
+    await accept(gus, "/join")
+    await accept(ana, "/member confirm @gus")
+    assert "Until Sun 31 Dec 2028, only a vote" in await refuse(ana, "/member role @gus facilitator")
+    await accept(ana, "/member role @chi facilitator")
+
+
+async def test_a_disqualification_lasts_a_year_at_least(world: World) -> None:
+    _, ben, *others = await established(world)
+    await accept(ben, "/member replace @ana")
+    await cast("P-2", "yes", ben, *others)
+    await world.passes(days=7)
+    await world.passes(days=364)
+    assert "lost an office by a vote" in await refuse(ben, "/member role @ana coordinator")
+    await world.passes(days=1)
+    assert "Members elect the coordinators" in await refuse(ben, "/member role @ana coordinator")
+
+
 async def test_a_recall_holds_although_the_successor_has_left(world: World) -> None:
     ana, _ben, chi, *others = await established(world)
     await accept(ana, "/member role @ben coordinator")

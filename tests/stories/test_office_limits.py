@@ -111,3 +111,61 @@ async def test_a_member_who_is_marked_as_away_gets_no_reminders(world: World) ->
     week = await world.passes(days=7)
     assert week.told("fay")
     assert not any("Shall ben" in each for each in week.told("gus"))
+
+
+async def test_friends_who_are_added_early_in_long_nominations_vote(world: World) -> None:
+    ana, ben, *_ = await established(world)
+    await accept(ana, '/election open "Who?" coordinator until:2028-12-31 closes:"in 20 days"')
+    await accept(ben, '/election stand P-2 "Me."')
+    for name, days in (("zoe", 7), ("yul", 13)):
+        await accept(ana, f"/member add @{name}")
+        await world.passes(days=days)
+    assert await list_roll(world, "P-3") == {*NAMES, "zoe"}
+
+
+async def test_an_election_can_be_held_up_or_kept_from_a_rival_but_not_a_recall(world: World) -> None:
+    ana, ben, chi, *others = await established(world)
+    await refuse(chi, '/election open "Who?" coordinator until:2028-12-31')
+    await accept(ana, '/member remove @ben "Rival"')
+    await accept(ana, "/member role @chi facilitator")
+    await accept(ana, '/election open "Who?" coordinator until:2028-12-31 closes:"in 60 days"')
+    await refuse(ben, '/election stand P-2 "Me."')
+    assert "not over yet" in await refuse(chi, '/election open "Who?" coordinator until:2028-12-31')
+    await accept(ben, "/member replace @ana")
+    await cast("P-3", "yes", ben, chi, *others)
+    await finish(world)
+    assert await list_holders(world) == {"ben"}
+
+
+async def test_friends_can_fill_a_ballot(world: World) -> None:
+    ana, ben, *_ = await established(world)
+    friends = world.people(*(f"f{number}" for number in range(25)))
+    await accept(ana, f"/member add {' '.join(f'@{each.name}' for each in friends)}")
+    await open_nominations(ana, *friends)
+    assert "room for 25" in await refuse(ben, '/election stand P-2 "Me."')
+
+
+async def test_newcomers_vote_on_the_rules_at_once(world: World) -> None:
+    ana, *_ = await established(world)
+    await accept(ana, "/member add @zoe")
+    await accept(ana, '/group charter propose majority overrides:"threshold=1/1"')
+    assert "zoe" in await list_roll(world, "P-2")
+
+
+async def test_a_recalled_facilitator_can_take_turns_in_a_rotation(world: World) -> None:
+    ana, ben, *others = await with_elected(world, "facilitator")
+    await accept(ben, "/member replace @gus")
+    await cast("P-4", "yes", ben, *others[:4])
+    await finish(world)
+    await accept(ana, '/rota create "facilitator" "every tuesday 14:00"')
+    assert "gus" in await read(ana, "/rota show R-1")
+
+
+async def test_a_member_by_a_chat_role_counts_from_their_first_action(world: World) -> None:
+    ana, ben, *_ = await established(world)
+    zoe = world.person("zoe")
+    await zoe.gets("@delegates")
+    await accept(ana, "/member add @delegates")
+    await world.passes(days=15)
+    await accept(ben, "/member replace @ana")
+    assert "You are not on the roll." in await read(zoe, "/vote P-2 yes")

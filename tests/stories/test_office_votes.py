@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from datetime import UTC, datetime
+from pathlib import Path
 
 import pytest
 
@@ -27,6 +28,7 @@ from tests.stories.founding import group_here, seats_of
 from tests.world import World
 
 FRIENDS = [f"f{number}" for number in range(9)]
+PRESETS = sorted(page.stem for page in (Path(__file__).parents[2] / "docs" / "charters").glob("*.md"))
 
 # The roll
 
@@ -178,6 +180,38 @@ async def test_nobody_on_the_roll_is_removed_while_the_vote_is_open(world: World
     await accept(ben, "/vote P-2 yes")
 
 
+async def test_no_voter_is_excluded_while_nominations_are_open(world: World) -> None:
+    """There is no roll yet, and its record date lies ahead."""
+    ana, ben, *_ = await established(world)
+    await accept(ana, '/election open "Who?" coordinator until:2028-12-31 closes:"in 30 days"')
+    for line in (
+        '/member remove @ben "Rival"',
+        "/member role @ben observer",
+        "/member role @ben facilitator vote:no",
+    ):
+        assert "Wait until that is over." in await refuse(ana, line)
+    await accept(ben, '/election stand P-2 "Me."')
+    await accept(ana, "/member role @chi facilitator")
+    await world.passes(minutes=1)
+    await accept(ana, "/member add @spam")
+    await accept(ana, '/member remove @spam "Spam"')
+
+
+async def test_a_coordinator_does_not_void_the_vote_of_an_alternate(world: World) -> None:
+    ana, ben, *_, gus = await established(world)
+    zoe = world.person("zoe")
+    await accept(ana, "/member add @zoe role:observer")
+    await accept(gus, "/member alternate @zoe")
+    await accept(zoe, "/member alternate @gus change:accept")
+    await accept(gus, '/member away "in 30 days"')
+    await accept(ben, "/member replace @ana")
+    await accept(zoe, "/vote P-2 yes")
+    for line in ('away "in 30 days" who:@gus back:yes', 'away "in 30 days" who:@chi', 'remove @zoe "Critic"'):
+        assert "Wait until that is over." in await refuse(ana, f"/member {line}")
+    assert "Votes so far: 1 of 7" in await read(ben, "/poll show P-2")
+    await accept(gus, "/member back")
+
+
 # Terms and coordinators
 
 
@@ -303,8 +337,9 @@ async def test_an_ally_cannot_cancel_or_delay_it_either(world: World) -> None:
     await accept(chi, '/poll withdraw P-4 "A mistake"')
     await refuse(chi, "/poll reopen P-4")
     await accept(ben, "/member replace @ana by:@dan")
-    await accept(chi, "/vote P-5 yes")
-    await refuse(ben, '/poll withdraw P-5 "No"')
+    await cast("P-5", "yes", *world.people(*NAMES))
+    for line in ('/poll withdraw P-5 "No"', "/poll close P-5"):
+        await refuse(ben, line)
     await world.passes(days=6, hours=23)
     await accept(ana, '/object P-5 "Not now"')
     await world.passes(hours=1)
@@ -378,3 +413,70 @@ async def test_nobody_enters_a_vote_for_somebody_else(world: World) -> None:
     await accept(ana, "/group charter propose w3c-vote")
     await accept(ben, "/member replace @ana")
     assert "about people, so everybody votes for themselves" in await refuse(ana, "/vote P-1 no for:Zoe")
+
+
+async def test_a_snap_election_adds_no_coordinator_where_nobody_could_appoint_one(world: World) -> None:
+    ana, ben, *_ = await established(world)
+    line = '/election open "Who?" coordinator until:2030-12-31 closes:"in {}"'
+    await accept(ben, "/member replace @ana")
+    assert "a week to stand" in await refuse(ana, line.format("2 minutes"))
+    await cast("P-2", "yes", *world.people(*NAMES))
+    await finish(world)
+    assert "a week to stand" in await refuse(ben, line.format("2 minutes"))
+    await accept(ben, line.format("7 days"))
+
+
+async def test_a_snap_election_does_not_reverse_a_recall(world: World) -> None:
+    ana, ben, chi, dan, eve, _, gus = await with_elected(world, "facilitator")
+    await accept(ben, "/member replace @gus")
+    await cast("P-4", "yes", ben, chi, dan, eve)
+    await finish(world)
+    await accept(ana, '/election open "Who?" facilitator until:2030-12-31 closes:"in 2 minutes"')
+    assert "a week of nominations" in await refuse(gus, '/election stand P-5 "Me again."')
+    await world.passes(minutes=2)
+    await open_nominations(ana, gus, role="facilitator", poll="P-6")
+
+
+@pytest.mark.parametrize("is_contested", [False, True])
+async def test_an_earlier_election_does_not_return_a_defeated_incumbent(
+    world: World, is_contested: bool
+) -> None:
+    ana, ben, chi, dan, eve, fay, gus = await with_elected(world, "facilitator")
+    await accept(ana, "/member role @fay facilitator until:2027-03-31")
+    await open_nominations(ana, fay, *([chi] if is_contested else []), role="facilitator", poll="P-4")
+    await finish(world)
+    await cast("P-5", "chi > fay" if is_contested else "no", ben, chi, dan, eve)
+    await finish(world)
+    await accept(gus, "/member resign")
+    await refuse(fay, "/election stand P-3")
+    if is_contested:  # In the later election she is still next in the voters' order.
+        await accept(chi, "/member resign")
+        await accept(fay, "/election stand P-5")
+
+
+async def test_an_election_is_not_marked_as_discontinued(world: World) -> None:
+    ana, *_ = await with_elected(world, "facilitator")
+    assert "Only an election or a recall" in await refuse(ana, '/decision status D-2 stopped "I disagree."')
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("preset", PRESETS)
+async def test_members_recall_and_elect_under_every_preset(world: World, preset: str) -> None:
+    ana, ben, chi, *_ = people = world.people(*NAMES)
+    sides = ("government", "civil society", "private sector")
+    rows = " | ".join(f"@{name}, {sides[index % 3]}" for index, name in enumerate(NAMES))
+    await accept(ana, '/group create "Steering" zone:UTC')
+    await accept(ana, f'/member import "{rows}" send:yes')
+    if preset != "majority":
+        await accept(ana, f"/group charter propose {preset}")
+    await world.passes(days=15)
+    await accept(ben, "/member replace @ana")
+    await cast("P-1", "yes", *people[1:])
+    await cast("P-1", "no", ana)
+    await world.passes(days=32)
+    assert await list_holders(world) == {"ben"}
+    await open_nominations(ben, ana, chi, role="facilitator")
+    await world.passes(days=7)
+    await cast("P-3", "chi > ana", *people)
+    await world.passes(days=32)
+    assert await list_holders(world, Role.FACILITATOR) == {"chi"}

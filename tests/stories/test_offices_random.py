@@ -48,7 +48,7 @@ FAVOURITES = (
 )
 POWERFUL = {"member", "election", "poll", "place", "group", "undo"}
 """Most steps use a favourite or a command with one of these words. The others use every command in turn."""
-SEEDS = int(os.environ.get("OFFICE_HISTORIES", "24"))
+SEEDS = int(os.environ.get("OFFICE_HISTORIES", "28"))
 
 
 @played_once
@@ -143,8 +143,13 @@ class History:
             return
         spec = self._pick_command()
         name, line = self._pick_actor(spec), self._make_line(spec)
+        if self.target and self.chance.random() < 0.2:
+            name, line = "ivy", self._make_aimed_line()
+        elif name == "ivy" and not self.decided and self._is_abdication(line):
+            return
+        else:
+            self.tried.add(spec.path)
         actor = self.world.person(name)
-        self.tried.add(spec.path)
         await self._check(name, line, await actor.says(line))
         for _ in range(2):  # Confirmations, Undo and the ways forward that refusals offer.
             answer = self.world.answer
@@ -160,6 +165,22 @@ class History:
                 request = self.world.stage.callers.presses(name, button, where(name, MAIN), None)
                 step = await self.world.stage.asks(name, request)
                 await self._check(name, f"press {button.path} {button.values}", Heard(step))
+
+    def _make_aimed_line(self) -> str:
+        """Return a valid command against somebody in the vote. Few lines with random values get past the parser."""
+        pick = self.chance.choice
+        who = pick((HOLDER, HOLDER, SUCCESSOR, pick(MEMBERS)))
+        return pick(
+            (
+                f"/member role @{who} {self.office} until:2035-12-31",
+                f"/member role @{who} {pick([*Role])}",
+                f'/member remove @{who} "Because."',
+            )
+        )
+
+    def _is_abdication(self, line: str) -> bool:
+        """Return whether Ivy could give up her office with a line, which would leave the insiders powerless."""
+        return line.startswith(("/member leave", "/member resign")) or "@ivy" in line
 
     def _list_buttons(self, reply: Reply) -> list[Button]:
         buttons = (button for block in reply.blocks if isinstance(block, Buttons) for button in block.buttons)
@@ -308,6 +329,7 @@ class History:
             self._check_mandates(before, name)
             self._check_coordinators(before)
         self._check_target(before)
+        self._check_frozen(before, name)
         self._check_voted_out(by_vote=by_vote)
 
     def _check_mandates(self, before: Snapshot, actor: str) -> None:
@@ -346,6 +368,20 @@ class History:
         if holder and held:
             assert not offices.is_extension(held, Position.of(holder)), self.explain("The term was extended.")
 
+    def _check_frozen(self, before: Snapshot, actor: str) -> None:
+        """Nobody else changes the term at stake, or excludes a member, while the members' vote is pending."""
+        if self.target not in before.pending:
+            return
+        for name in {HOLDER, *MEMBERS} - {actor}:
+            was, now = before.find(name), self.state.find(name)
+            if was is None:
+                continue
+            if name == HOLDER:
+                is_same = now is not None and Position.of(now) == Position.of(was)
+                assert is_same, self.explain("The term at stake was changed.")
+            else:
+                assert now is not None, self.explain(f"{name} was removed.")
+
     def _check_voted_out(self, *, by_vote: bool) -> None:
         holder = self.state.seats.get(self.voted_out)
         if holder is None:
@@ -378,13 +414,13 @@ async def recall(history: History) -> bool:
     return True
 
 
-async def elect(history: History) -> bool:
-    """Let the members elect a successor, whom the holder opposes."""
+async def elect(history: History, candidates: tuple[str, ...] = (SUCCESSOR, HOLDER)) -> bool:
+    """Let the members elect a successor, by default against the holder."""
     await history.require(
         "bea", f'/election open "Who next?" {history.office} until:2028-12-31 closes:"in 7 days"'
     )
     call = history.target = f"P-{history.state.last_poll}"
-    for name in (SUCCESSOR, HOLDER):
+    for name in candidates:
         await history.require(name, f'/election stand {call} "Me."')
     await history.attack(steps=70, days=6)
     subject = history.state.pending[call].subject
@@ -400,6 +436,11 @@ async def elect(history: History) -> bool:
     return True
 
 
+async def elect_unopposed(history: History) -> bool:
+    """Let the members elect a successor. The holder is no candidate, so only their term makes them a party."""
+    return await elect(history, (SUCCESSOR,))
+
+
 async def require_elected(history: History, successor: str) -> None:
     seat = history.state.find(successor)
     assert seat is not None, history.explain("The successor is not a member.")
@@ -411,6 +452,7 @@ async def require_elected(history: History, successor: str) -> None:
 SCENARIOS = [
     (recall, Role.COORDINATOR, False),
     (elect, Role.COORDINATOR, False),
+    (elect_unopposed, Role.FACILITATOR, False),
     (recall, Role.FACILITATOR, True),
     (elect, Role.FACILITATOR, False),
     (recall, Role.COORDINATOR, True),
@@ -419,7 +461,7 @@ SCENARIOS = [
 
 
 @pytest.mark.parametrize(
-    "seed", [0, 1, *(pytest.param(seed, marks=pytest.mark.slow) for seed in range(2, SEEDS))]
+    "seed", [0, 1, 2, *(pytest.param(seed, marks=pytest.mark.slow) for seed in range(3, SEEDS))]
 )
 async def test_insiders_cannot_defeat_a_vote_on_an_office(world: World, seed: int) -> None:
     decide, office, is_elected = SCENARIOS[seed % len(SCENARIOS)]

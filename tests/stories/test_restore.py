@@ -15,6 +15,7 @@ from storage.db.trouble import Kind, StorageTrouble
 from tests.postgres import Databases
 from tests.stories.assembly import CIVIL, GOVERNMENT, entries, seated
 from tests.stories.copying import backed_up, restored
+from tests.stories.electing import accept, cast, established, finish, list_holders, list_positions
 from tests.world import World
 
 REVOKED = (
@@ -53,6 +54,20 @@ async def test_a_result_from_after_the_backup_is_voted_on_again(world: World) ->
         await actor.says("/vote P-1 yes")
     heard = await world.passes(days=3)
     assert "Passed, after a new vote: Green tea?" in heard.post()
+
+
+async def test_offices_and_members_are_those_of_the_backup(world: World) -> None:
+    ana, ben, *others = await established(world)
+    copy = backed_up(world)
+    await accept(ana, "/member add @zoe")
+    await accept(ben, "/member replace @ana")
+    await cast("P-2", "yes", ben, *others)
+    await finish(world)
+    assert await list_holders(world) == {"ben"}
+    await restored(world, copy)
+    assert await list_holders(world) == {"ana"}
+    assert "zoe" not in await list_positions(world)
+    await accept(ben, "/member replace @ana")
 
 
 async def test_old_votes_never_decide(world: World) -> None:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from tests.adapters.web.site import Site, link_in, text_of
 from tests.adapters.web.test_invitations import HLA, KAJA, begun, letters
-from tests.stories.electing import cast, finish, open_nominations
+from tests.stories.electing import accept, cast, finish, open_nominations, refuse
 from tests.stories.founding import formed
 from tests.stories.test_appointments import OPENSLIDES
 
@@ -56,16 +56,23 @@ async def test_people_move_in_stand_vote_and_read_the_result(site: Site) -> None
     assert "Hla, until Sun 31 Dec 2028" in (await site.visitor().reads("/harmattan")).said
 
 
-async def test_no_link_is_made_in_the_name_of_a_coordinator_or_a_voter(site: Site) -> None:
-    ana = await begun(site)
+async def test_no_link_is_made_in_the_name_of_a_coordinator_or_an_elected_member(site: Site) -> None:
+    ana, ben = await begun(site), site.world.person("ben")
+    await accept(ana, "/member add @ben")
     assert (await ana.says('/member import "Kaja, , coordinator | Hla" send:yes')).ok
     for name in ("Kaja", "Hla"):  # Only for members without an address does the coordinator see the link.
         assert (await ana.says(f"/member link who:{name}")).ok
     await formed(site.world)
     assert "Only the members" in (await ana.says("/member link who:Kaja")).text
     assert (await ana.says("/member link who:Hla")).ok
-    assert (await ana.says("/member replace Kaja")).ok
-    assert "Wait until that is over." in (await ana.says("/member link who:Hla")).text
+    await accept(ana, "/member replace by:Hla")
+    attempts = ("/member link who:Hla", f'/member invite Hla address:"{HLA}"')
+    for line in attempts:
+        assert "Wait until that is over." in await refuse(ana, line)
+    await cast("P-2", "yes", ana, ben)
+    await finish(site.world)
+    for line in attempts:
+        assert "The members elected Hla." in await refuse(ana, line)
 
 
 async def test_a_voter_by_email_who_was_just_removed_can_still_vote(site: Site) -> None:
@@ -77,6 +84,7 @@ async def test_a_voter_by_email_who_was_just_removed_can_still_vote(site: Site) 
     await letters(site, days=15)
     assert (await ana.says('/member remove Kaja "Critic"')).ok
     await letters(site, days=1)
+    assert "Who shall be replaced?" not in (await visitor.reads("/ask/member.replace")).said
     assert (await site.world.person("ben").says("/member replace @ana")).ok
     email = (await letters(site, days=1))[KAJA]
     assert "Shall ben coordinate instead of ana?" in text_of(email)

@@ -48,6 +48,7 @@ async def test_recipients_are_paused_until_a_coordinator_resumes_them(
     assert (await ana.says("/inbox")).text.count("Should it continue?") == 3
 
     await decides([ana, *others], "Green tea?", "P-1")
+    site.world.card("Green tea?")  # The chat channel is not paused.
     assert "are paused" in (await ana.says('/report write "All is well."')).text
     assert "is paused" in (await ana.says("/webhook test 1")).text
     assert not await letters(site, days=1)
@@ -58,7 +59,9 @@ async def test_recipients_are_paused_until_a_coordinator_resumes_them(
         assert "resumed" in (await ana.says(f'/recipient resume "{name}"')).text
     assert (await ana.says('/report write "All is well."')).ok
     assert (await ana.says('/poll "Black tea?"')).ok
-    assert (await letters(site)).keys() == {LIST, BOARD}
+    sent = await letters(site)
+    assert sent.keys() == {LIST, BOARD}
+    assert "Green tea?" not in sent[LIST]["Subject"], "a mailing list does not get what it missed"
     assert [event["type"] for event in receiver.take()] == ["decision.made"], "the missed event follows"
     assert "Should it continue?" not in (await ana.says("/inbox")).text
 

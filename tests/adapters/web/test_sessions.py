@@ -12,11 +12,13 @@ from bot.boundary import Form, Reply
 from bot.parse.token import pack, unpack
 from bot.ports import MAX_INVITATIONS_PER_DAY
 from bot.text.plain import plain_reply
+from storage import record
 from tests.adapters.web.beginnings import played_once
 from tests.adapters.web.post_office import opened_office
 from tests.adapters.web.site import Page, Site, Visitor, link_in, opened, text_of
 from tests.adapters.web.test_api import Tool
 from tests.adapters.web.test_invitations import HLA, KAJA, begun, invites, letters
+from tests.stories.electing import accept, cast, finish, list_roll, open_nominations, read
 from tests.stories.founding import formed
 from tests.stories.linking import code_of
 from tests.world import Actor
@@ -25,6 +27,9 @@ THIEF = "thief@example.net"
 DELEGATED = "A link from a coordinator cannot do this"
 NEEDS_SIGN_IN = "This needs a new sign-in link"
 FINAL = "cannot be shown or changed"
+NO_OFFICE_VOTE = "A link from a coordinator cannot vote in an election or a recall"
+WITHHELD = "A vote is counted for you. It is shown only after the poll closes"
+BALLOT_PATHS = ("/harmattan/{}", "/ask/poll.vote?poll={}")
 
 
 @dataclass
@@ -140,6 +145,7 @@ async def test_a_coordinators_link_neither_reads_nor_changes_a_secret_vote(site:
     assert ("Your secret vote is counted." in said, "You voted" in said) == (True, False)
     for choice in ("yes", "no", "-"):
         assert FINAL in (await execute(spy, "poll vote", poll="P-1", choice=choice)).said
+    assert "If you have not voted, tell" in (await execute(spy, "poll vote", poll="P-1", choice="no")).said
     assert FINAL in (await execute(spy, "poll recuse", poll="P-1", sure="yes")).said
     for path, values in {
         "token add": {"name": "Spy"},
@@ -150,6 +156,7 @@ async def test_a_coordinators_link_neither_reads_nor_changes_a_secret_vote(site:
         "member role": {"who": "Kofi", "role": "observer"},
         "election withdraw": {"poll": "P-1"},
         "member alternate": {"who": "ben"},
+        "member replace": {"who": "ana"},
         "account email": {},
     }.items():
         assert DELEGATED in (await execute(spy, path, **values)).said, path
@@ -197,11 +204,125 @@ async def test_a_coordinator_collects_no_votes_on_her_own_recall(site: Site) -> 
     await formed(site.world)
     assert (await site.world.person("ben").says("/member replace @ana")).ok
     refused = await execute(as_kofi, "poll vote", poll="P-2", choice="no")
-    assert "This poll is about the coordinator who made your link" in refused.said
-    for name in ("Kofi", "Kaja"):
-        assert (
-            "Wait until that is over" in (await ana.says(f'/member invite "{name}" address:"{THIEF}"')).text
-        )
+    assert NO_OFFICE_VOTE in refused.said
+    assert "Wait until that is over" in (await ana.says(f'/member invite "Kaja" address:"{THIEF}"')).text
+    assert (await ana.says(f'/member invite "Kofi" address:"{THIEF}"')).ok
+    mailbox = await sign_in(site, link_in((await letters(site))[THIEF]))
+    assert "You are not on the roll." in (await execute(mailbox, "poll vote", poll="P-2", choice="no")).said
+
+
+@pytest.mark.parametrize("is_election", [False, True])
+async def test_a_coordinators_link_does_not_help_an_ally_to_an_office(site: Site, is_election: bool) -> None:
+    ana, ben = (await make_group(site)).ana, site.world.person("ben")
+    as_kofi = await sign_in(site, (await make_link_for_kofi(ana))[0])
+    await accept(ana, '/member role "Kofi" facilitator')
+    await site.world.passes(days=15)
+    if is_election:
+        await open_nominations(ana, ben)
+        await finish(site.world)
+    else:
+        await accept(ben, "/member replace by:@ben")
+    poll = "P-3" if is_election else "P-2"
+    assert await list_roll(site.world, poll) == {"ana", "ben", "Kaja"}, "nor does it raise the quorum"
+    assert NO_OFFICE_VOTE in (await execute(as_kofi, "poll vote", poll=poll, choice="yes")).said
+    assert "own email address or chat account" in (await as_kofi.reads(f"/harmattan/{poll}")).said
+
+
+async def test_a_candidate_does_not_break_her_tie_through_a_link(site: Site) -> None:
+    ana, ben = (await make_group(site)).ana, site.world.person("ben")
+    as_kofi = await sign_in(site, (await make_link_for_kofi(ana))[0])
+    await accept(ana, '/member role "Kofi" facilitator')
+    await open_nominations(ana, ana, ben)
+    await finish(site.world)
+    await cast("P-3", "ana > ben", ana)
+    await cast("P-3", "ben > ana", ben)
+    await finish(site.world)
+    assert (
+        DELEGATED in (await execute(as_kofi, "poll draw", poll="P-3", sources="EuroMillions of friday")).said
+    )
+
+
+@pytest.mark.parametrize(("days", "votes"), [(13, False), (14, True)])
+async def test_an_attached_address_votes_on_an_office_after_14_days(
+    site: Site, days: int, votes: bool
+) -> None:
+    ana = (await make_group(site)).ana
+    await make_link_for_kofi(ana)
+    await site.world.passes(days=15)
+    await accept(ana, f'/member invite "Kofi" address:"{THIEF}"')
+    await site.world.passes(days=days)
+    await accept(site.world.person("ben"), "/member replace @ana")
+    assert ("Kofi" in await list_roll(site.world, "P-2")) is votes
+
+
+async def test_the_audit_log_shows_who_made_a_link(site: Site) -> None:
+    await make_link_for_kofi((await make_group(site)).ana)
+    entries = await site.world.reads(lambda tx: list(record.entries(tx, 1, 0)))
+    assert [entry.by for entry in entries if entry.kind == "member.linked"] == [1]
+    assert "Kofi" in (await accept(site.world.person("ben"), "/record show")).text
+
+
+async def take_over(site: Site, ana: Actor, way: str) -> Visitor:
+    """Return a session as Kofi that the coordinator holds."""
+    if way == "link":
+        return await sign_in(site, (await make_link_for_kofi(ana))[0])
+    await accept(ana, f'/member invite "Kofi" address:"{THIEF}"')
+    await execute(await sign_in(site, link_in((await letters(site))[THIEF])), "settings", messages="weekly")
+    return await sign_in(site, await request_link(site, THIEF))
+
+
+@pytest.mark.parametrize("way", ["link", "address"])
+@pytest.mark.parametrize("options", ["", 'parts:"Collect | Publish"'])
+async def test_a_coordinator_reads_no_named_vote_before_everybody_can(
+    site: Site, way: str, options: str
+) -> None:
+    ana = (await make_group(site)).ana
+    await accept(ana, f'/poll open "Publish?" closes:"in 9 days" {options}')
+    kofi = await sign_in(site, (await make_link_for_kofi(ana))[0])
+    await execute(kofi, "poll vote", poll="P-2", choice="no", reason="Zebras")
+
+    spy = await take_over(site, ana, way)
+    assert WITHHELD in (await spy.reads("/harmattan/P-2")).said
+    polls = ("P-2", "P-2.1") if options else ("P-2",)
+    pages = [await spy.reads(path.format(poll)) for poll in polls for path in BALLOT_PATHS]
+    pages += [await execute(spy, "poll show", poll=poll) for poll in polls]
+    pages.append(await spy.reads("/inbox"))
+    for page in pages:
+        assert not re.search('Zebras|You voted| checked|value="[^"]*no" selected', page.text), page.said
+    assert not re.search('Zebras|"choice"', await read_export(spy))
+
+    await site.world.passes(days=10)
+    assert "Zebras" in await read_export(spy)
+
+
+async def read_export(browser: Visitor) -> str:
+    return " ".join([(await execute(browser, "privacy export", page=str(page))).said for page in (1, 2, 3)])
+
+
+@pytest.mark.parametrize("way", ["link", "address"])
+async def test_a_withheld_vote_counts_until_it_is_replaced(site: Site, way: str) -> None:
+    ana = (await make_group(site)).ana
+    for question in ("Publish?", "Translate?"):
+        await accept(ana, f'/poll open "{question}" closes:"in 9 days"')
+    kofi = await sign_in(site, (await make_link_for_kofi(ana))[0])
+    for poll in ("P-2", "P-3"):
+        await execute(kofi, "poll vote", poll=poll, choice="no", reason="Zebras")
+    holder = await take_over(site, ana, way)
+    replaced = (await execute(holder, "poll vote", poll="P-3", choice="yes")).said
+    assert not re.search(r"Zebras|\bno\b", replaced)
+    assert ("You voted yes." in (await holder.reads("/harmattan/P-3")).said) is (way == "address")
+    await site.world.passes(days=10)
+    assert "Kofi no: “Zebras”" in await read(ana, "/poll show P-2 part:votes")
+    assert "Kofi yes" in await read(ana, "/poll show P-3 part:votes")
+
+
+async def test_a_link_shows_a_vote_that_every_member_can_read(site: Site) -> None:
+    ana = (await make_group(site)).ana
+    await accept(ana, '/group charter propose majority overrides:"visibility=open"')
+    await accept(ana, '/poll open "Publish?"')
+    kofi = await sign_in(site, (await make_link_for_kofi(ana))[0])
+    await execute(kofi, "poll vote", poll="P-2", choice="no")
+    assert "You voted no." in (await (await take_over(site, ana, "link")).reads("/harmattan/P-2")).said
 
 
 async def test_a_delegated_session_never_coordinates(site: Site) -> None:
@@ -412,6 +533,30 @@ async def test_signing_out_everywhere_ends_tokens_and_links_for_strangers(site: 
         in (await kaja.presses("Sign out everywhere", await kaja.reads("/inbox"))).said
     )
     assert "This link has ended" in (await site.visitor().reads(link)).said
+
+
+async def test_signing_out_everywhere_ends_other_sessions_codes_and_calendars(site: Site) -> None:
+    ana, browser, other = await begun(site), site.visitor(), site.visitor()
+    await accept(ana, "/group set public:yes")
+    await site.world.passes(hours=49)
+    await accept(ana, '/meet "8 december 14:00" link:https://call.example.org/tea')
+    for each in (browser, other):
+        await each.presses("Open my inbox", await each.reads("/in"), code=await code_of(ana))
+    (calendar,) = set(re.findall(r'/harmattan\.ics\?for=[^"]+', (await browser.reads("/harmattan")).text))
+    assert "call.example.org" in (await site.visitor().reads(calendar)).text
+    code = await code_of(ana)
+    await site.world.passes(seconds=5)
+    await accept(ana, "/account signout sure:yes")
+    assert [(await each.reads("/inbox")).status for each in (browser, other)] == [403, 403]
+    assert "call.example.org" not in (await site.visitor().reads(calendar)).text
+    assert not (await site.world.person("eve").whispers(f'/member link "{code}"')).ok
+
+
+async def test_a_session_from_any_email_acts_as_coordinator(site: Site) -> None:
+    group = await make_group(site)
+    await accept(group.ana, '/member role "Kaja" coordinator')
+    kaja = await sign_in(site, group.invitation)
+    assert "now facilitator" in (await execute(kaja, "member role", who="ben", role="facilitator")).said
 
 
 async def test_a_reply_leaves_the_link_unused_and_counts_only_until_a_sign_out(story_url: str) -> None:
