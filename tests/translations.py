@@ -88,7 +88,7 @@ class Ours(PlainMarkup):
     def typed(self, text: str) -> str:
         return ""
 
-    def code(self, text: str) -> str:
+    def code(self, text: str, reader: Reader) -> str:
         return ""
 
 
@@ -98,7 +98,7 @@ class Seen(PlainMarkup):
     def typed(self, text: str) -> str:
         return "".join(match[0] for match in NUMBER.finditer(text))
 
-    def code(self, text: str) -> str:
+    def code(self, text: str, reader: Reader) -> str:
         return self.typed(text)
 
 

@@ -53,8 +53,8 @@ class DiscordMarkup:
     def typed(self, text: str) -> str:
         return escaped(text)
 
-    def code(self, text: str) -> str:
-        command, rest = self._hints.read(text)
+    def code(self, text: str, reader: Reader) -> str:
+        command, rest = self._hints.read(text, reader.language)
         if link := self._hints.link(command):
             return f"{link} {_fenced(rest)}".rstrip()
         return _fenced(f"/{command} {rest}".rstrip() if command else rest)
@@ -100,8 +100,8 @@ class NoticeMarkup(DiscordMarkup):
     def typed(self, text: str) -> str:
         return text.replace("](", "] (")  # No link hides its address, wherever the line is read.
 
-    def code(self, text: str) -> str:
-        command, rest = self._hints.read(text)
+    def code(self, text: str, reader: Reader) -> str:
+        command, rest = self._hints.read(text, reader.language)
         return f"/{command} {rest}".rstrip() if command else rest
 
     def bold(self, written: str) -> str:

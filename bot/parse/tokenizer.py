@@ -31,7 +31,7 @@ _ESCAPE: Final = re.compile(r'\\(["\\])')
 _PREFIX: Final = re.compile(r"(\s*)(?:([^\W\d]{1,32})[:：](?!//))?")
 """The whitespace and the name in front of a value."""
 _WORD: Final = re.compile(rf"[{SEPARATORS}](?=[{''.join(_OPENING_QUOTES)}])|\S*")
-_NEEDS_NO_QUOTES: Final = re.compile(r"""(?!//|['‘])[^\s"“„”«»:：=|,\\]+""")
+_NEEDS_NO_QUOTES: Final = re.compile(rf"""(?!//|['‘])[^\s"“„”«»:：={SEPARATORS}\\]+""")
 _QUOTED_ITEM: Final = re.compile(r'"([^"]*)"|“([^”]*)”|«([^»]*)»')
 _ID_NUMBER: Final = re.compile(rf"([0-9]{{1,9}})((?:{PART})?)")
 _LATIN_LETTERS: Final = dict(zip("АаМмОоРрТтПпДд", "AaMmOoPpTtPpDd", strict=True))

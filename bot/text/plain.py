@@ -33,7 +33,7 @@ from bot.parse.tokenizer import format_line, join_list, quote
 from bot.refusals import Fault
 from bot.text import Arg, Bold, Code, Listing, Plural, Text, Words, listing
 from bot.text.columns import FIRM_BLANK, FIRST_WIDE, GAP, ROOM, columns, filled, padded, shared, wrapped
-from bot.text.writer import Markup, PlainMarkup, with_names, write
+from bot.text.writer import Markup, PlainMarkup, translate_parameters, write
 
 _BLANKS = re.compile(r"[ \t\n]+")
 _PLAIN = PlainMarkup(distances=True)
@@ -52,8 +52,8 @@ class _OneLine:
     def typed(self, text: str) -> str:
         return self._markup.typed(_BLANKS.sub(" ", text).strip(" "))
 
-    def code(self, text: str) -> str:
-        return self._markup.code(_BLANKS.sub(lambda blanks: FIRM_BLANK * len(blanks[0]), text))
+    def code(self, text: str, reader: Reader) -> str:
+        return self._markup.code(_BLANKS.sub(lambda blanks: FIRM_BLANK * len(blanks[0]), text), reader)
 
 
 @frozen
@@ -155,7 +155,7 @@ def plain_form(form: Form, reader: Reader, *, markup: Markup = _PLAIN) -> str:
         _fields(Text("You may add:"), [field for field in shown if field not in needed], page),
         page.whole(Text("Type this, with your own words instead of the dots:"))
         + "\n"
-        + with_names(_to_type(form), reader.language),
+        + translate_parameters(_to_type(form), reader.language),
     ]
     return "\n\n".join(part for part in parts if part).replace(FIRM_BLANK, " ")
 

@@ -61,8 +61,10 @@ _NEW_LINES = frozenset("\r\x0b\x0c\x85\u2028\u2029")
 _UNKNOWN = "\ufffd"
 _NUMBERED = re.compile(r"[A-Z0-9]{6,}", re.ASCII)
 """The id of a channel. Nobody knows these by heart."""
-_NAME_OR_QUOTE = re.compile(r'("|&#34;).*?\1|(?<![\w:/])[a-z_]+:(?!/)')
-"""Names of parameters are translated, but not what is in quotes."""
+_QUOTED_OR_PARAMETER = re.compile(
+    r'"(?:[^"\\]|\\.)*"|[“„«][^”“»]*[”“»]|(?P<name>(?<![^\s\[])[a-z_]+:(?!/))', re.DOTALL
+)
+"""A quoted text with its escapes, as the tokenizer reads it, or a parameter name at the start of a word."""
 _PRIVATELY = Text("a private conversation")
 _ENDS = (".", "?", "!")
 _WITHOUT_BLANKS = frozenset(("zh", "ja"))
@@ -83,7 +85,7 @@ class Markup(Protocol):
         must come out exactly: no formatting, no link that hides its address, no ping."""
         ...
 
-    def code(self, text: str) -> str:
+    def code(self, text: str, reader: Reader) -> str:
         """Something to type, or a short id."""
         ...
 
@@ -129,7 +131,7 @@ class PlainMarkup:
     def typed(self, text: str) -> str:
         return text
 
-    def code(self, text: str) -> str:
+    def code(self, text: str, reader: Reader) -> str:
         return text
 
     def bold(self, written: str) -> str:
@@ -209,7 +211,7 @@ def _argument(arg: Arg, reader: Reader, markup: Markup) -> str:
             return write(arg, reader, markup)
         case Code():
             code = clean(arg.text if isinstance(arg.text, str) else write(arg.text, reader, _PLAIN))
-            return _isolated(code, with_names(markup.code(code), reader.language), reader)
+            return _isolated(code, markup.code(translate_parameters(code, reader.language), reader), reader)
         case Bold():
             return markup.bold(_argument(arg.arg, reader, markup))
         case Quoted():
@@ -262,11 +264,16 @@ def _usual_names() -> dict[str, str]:
     return {catalog.folded(catalog.translate(source, language)): source for source, language in every}
 
 
-def with_names(line: str, language: str) -> str:
-    """A line to type, with the names that its parameters have in a language: `clôture:vendredi`."""
+def translate_parameters(line: str, language: str) -> str:
+    """Translate the parameter names in a command line, and leave their values alone: `clôture:"due:friday"`.
+
+    The line must be plain text, because markup escapes the quotes.
+    """
     if language == catalog.SOURCE or ":" not in line:
         return line
-    return _NAME_OR_QUOTE.sub(lambda match: catalog.translate(match[0], language), line)
+    return _QUOTED_OR_PARAMETER.sub(
+        lambda match: catalog.translate(match[0], language) if match["name"] else match[0], line
+    )
 
 
 # Moments

@@ -293,7 +293,7 @@ class Tags:
     def typed(self, text: str) -> str:
         return f"<t>{text}</t>"
 
-    def code(self, text: str) -> str:
+    def code(self, text: str, reader: Reader) -> str:
         return f"<c>{text}</c>"
 
     def bold(self, written: str) -> str:

@@ -142,7 +142,7 @@ class _Marks(PlainMarkup):
     def bold(self, written: str) -> str:
         return f"**{written}**"
 
-    def code(self, text: str) -> str:
+    def code(self, text: str, reader: Reader) -> str:
         return f"`{text}`"
 
     def mention(self, account: AccountRef) -> str:

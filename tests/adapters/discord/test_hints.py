@@ -11,8 +11,10 @@ from adapters.discord.markup import DiscordMarkup, NoticeMarkup
 from adapters.discord.names import Names
 from adapters.discord.requests import _unquoted
 from bot.addresses import AccountRef, ChannelRef
-from bot.boundary import Door, Request
+from bot.boundary import Door, Reader, Request
 from bot.offers import short_names
+from bot.text import Code, Text
+from bot.text.writer import write
 from tests.adapters.discord import payloads
 from tests.adapters.discord.test_payload import DECLARED, SPECS
 from tests.adapters.discord.town import Town
@@ -47,12 +49,12 @@ def hints(*, told: bool = True) -> Hints:
 )
 def test_a_command_can_be_clicked_and_its_options_have_names(code: str, written: str) -> None:
     """What Discord does not list is typed after `/wg`."""
-    assert DiscordMarkup(hints()).code(code) == written
+    assert DiscordMarkup(hints()).code(code, Reader()) == written
 
 
 def test_where_nothing_can_be_clicked_it_can_be_typed() -> None:
-    assert DiscordMarkup(hints(told=False)).code("/vote P-1") == "`/vote poll:P-1`"
-    assert NoticeMarkup(hints()).code("/vote P-1") == "/vote poll:P-1"
+    assert DiscordMarkup(hints(told=False)).code("/vote P-1", Reader()) == "`/vote poll:P-1`"
+    assert NoticeMarkup(hints()).code("/vote P-1", Reader()) == "/vote poll:P-1"
 
 
 @pytest.mark.parametrize(
@@ -148,3 +150,9 @@ async def test_a_line_that_was_pasted_into_one_option_is_read_whole(town: Town) 
     assert '**Posted:** "Tea" for all?' in posted.text
     copied = await ana.uses("wg", line="</vote:74> `poll:P-2 choice:yes`")
     assert "You voted **yes**" in copied.text
+
+
+def test_option_names_are_translated_and_their_values_are_not() -> None:
+    line = Text("{line}", line=Code('/action "Say due:friday" due:friday'))
+    written = write(line, Reader("fr"), NoticeMarkup(hints()))
+    assert written == "/action texte:Say due:friday échéance:friday"

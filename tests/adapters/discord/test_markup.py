@@ -83,7 +83,7 @@ def test_what_only_looks_like_links_formats_nothing() -> None:
 @given(st.text(st.sampled_from(list("ab` \\*")), min_size=1, max_size=20))
 def test_code_ends_where_it_should(typed: str) -> None:
     """A fence is longer than every run of ticks inside."""
-    written = DiscordMarkup().code(typed)
+    written = DiscordMarkup().code(typed, Reader())
     fence = re.match("`+", written)
     assert fence is not None
     inner = written[len(fence[0]) : -len(fence[0])]
@@ -120,7 +120,7 @@ def test_a_long_text_is_not_cut_within_an_escape(marks: str) -> None:
 
 
 def test_an_id_without_characters_is_nothing() -> None:
-    assert DiscordMarkup().code("") == ""
+    assert DiscordMarkup().code("", Reader()) == ""
     assert rendered((Paragraph(Text("See {id}", id=Code("P-1"))),), _ENGLISH).pages[0].parts[0] == "See `P-1`"
 
 
