@@ -88,9 +88,6 @@ _EDGES: Final = {"begin": 1, "mid": 15, "end": LAST}
 """Days of a month."""
 _LISTED: Final = rf"\b\d+ times (?:every )?(day|week|month)\b(?=.* and |.* {WEEKDAY} {WEEKDAY}\b)"
 """How often, where the days or hours follow: "twice a week, on mon and thu"."""
-_END: Final = r"\bevery .*\bby\b"
-"""The term "by" stands for "until" and "for", too: `daily until friday`, `every monday for 3 weeks`. Only
-the word itself names a deadline within each period: `every friday by 17:00`."""
 _COUNTED: Final = r"\b(?:\d+ )?times\b"
 
 
@@ -123,6 +120,18 @@ def _unclear(typed: str, one: Rule, other: Rule) -> Misread:
     return Misread(text, *((Text("{rhythm}", rhythm=words), rule) for words, rule in meant))
 
 
+def _has_end(typed: str, phrase: str) -> bool:
+    """Return whether a recurrence says when it stops: `daily until friday`, `every monday for 3 weeks`.
+
+    The term "by" also stands for "until" and "for". Only the word itself is a deadline within each period, as in
+    `every friday by 17:00`, and only if the period is longer: `daily by friday` has an end.
+    """
+    if re.search(rf"\b(?:every day|workday)\b.* by (?:the )?{WEEKDAY}", phrase):
+        return True
+    recurrence = re.search(r"\b(?:every|workday) .*", phrase)
+    return recurrence is not None and recurrence[0].split().count("by") > typed.casefold().split().count("by")
+
+
 def _explain(typed: str, phrase: str) -> None:
     """Raises Misread, if we can tell what is wrong."""
     if "unclear" in phrase:
@@ -135,7 +144,7 @@ def _explain(typed: str, phrase: str) -> None:
                 ),
             )
         )
-    if re.search(_END, phrase) and "by" not in typed.casefold().split():
+    if _has_end(typed, phrase):
         raise Misread(
             Text("A recurrence cannot have an end. Leave it out, and cancel the series when it is over.")
         )

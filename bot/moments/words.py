@@ -53,7 +53,7 @@ ENGLISH: Final = {
     "sun": "sunday, sun",
     "yesterday": "yesterday",
     "today": "today, 2day, to day",
-    "tomorrow": "tomorrow, tom, tmr, tmrw, tmw, tmrrw, tomo, tomoz, tomoro, 2moro, 2morrow, 2mrw, 2mro, "
+    "tomorrow": "tomorrow, tmr, tmrw, tmw, tmrrw, tomo, tomoz, tomoro, 2moro, 2morrow, 2mrw, 2mro, "
     "to morrow, morrow",
     "overmorrow": "day after tomorrow, the day after tomorrow, after tomorrow, overmorrow",
     "jan": "january, jan",
@@ -173,8 +173,9 @@ ENGLISH_ANSWERS: Final = {
     "would be great, works, is fine, closes, closing, latest, the latest, by latest, at latest, "
     "by the latest, or earlier, or sooner, or before, max, sharp, exactly, precisely, or so, "
     "ty, if possible, ideally, remind me, deadline, deadline is, due date, ok, only, "
-    "starting, beginning on, actually",
+    "actually",
     "at": "like",
+    "tomorrow": "tom",  # Elsewhere it is more likely a name.
     "cob": "close, closing time",
     "noon": "lunch, at lunch",
     "afternoon": "after lunch, aft",

@@ -17,6 +17,7 @@ from bot.moments.zones import rules_of
 from bot.refusals import Misread
 from bot.text import Words
 from bot.text.catalog import languages
+from bot.text.vocabulary import reading_in
 from bot.text.writer import PlainMarkup, write
 from tests.tables import each_row
 
@@ -131,7 +132,10 @@ REFUSED = {
     "Saturday, or both days?": "every weekend | every week-end | weekends | tous les week-ends",
     "On which days?": "twice a week | three times a month | deux fois par semaine",
     "can be every Friday at 00:00, or every Friday at 23:59": "every friday at midnight",
-    "cannot have an end": "every monday for 4 weeks | daily until friday | tous les jours jusqu'à vendredi",
+    "cannot have an end": (
+        "every monday for 4 weeks | daily until friday | daily by friday | weekdays until friday"
+        "| every friday by 5pm until monday | tous les jours jusqu'à vendredi | tous les mois jusqu'au 15"
+    ),
     "can be twice as often or half as often": "bi-weekly | biweekly | bimonthly on monday",
     "can mean whole weeks or so many days. Write every 2 weeks or every 15 days": "tous les 15 jours",
     "There is never such a day": (
@@ -153,6 +157,7 @@ REFUSED = {
         "second last friday of the month | monday at 9 and thursday at 10"
         "| x | every | every 0 days | every 00 months | every monday Paris"
         "| tuesday tuesday at | every day 14:00:30 | ☂ | daily 25:00"
+        "| daily starting monday | every friday starting monday"
     ),
 }  # fmt: skip
 
@@ -162,6 +167,15 @@ def test_what_is_refused_and_why(why: str, typed: str) -> None:
     with pytest.raises(Misread) as refused:
         read_rhythm(typed)
     assert why in said(refused.value.text)
+
+
+@pytest.mark.parametrize(
+    "typed", ["cada día hasta el viernes", "cada lunes hasta el viernes", "cada mes hasta el 15"]
+)
+def test_a_spanish_recurrence_with_an_end_is_refused(typed: str) -> None:
+    with reading_in("es"), pytest.raises(Misread) as refused:
+        read_rhythm(typed)
+    assert "cannot have an end" in said(refused.value.text)
 
 
 def test_a_text_without_end_is_refused() -> None:
