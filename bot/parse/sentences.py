@@ -10,16 +10,20 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Final
 
 from bot.commands import Syntax
-from bot.moments.checks import BOUNDS, is_time, resembles_date_word
+from bot.moments.checks import BOUNDS, is_date, is_number, is_time, resembles_date_word
+from bot.moments.lengths import span_in
 from bot.parse.matchers import MAX_VALUE_WORDS, match_value
 from bot.parse.spec import Param, Spec
 from bot.parse.tokenizer import Token, is_quoted_text, join_raw, join_tokens, tokenize
 from bot.text.catalog import folded
-from bot.text.vocabulary import list_sentence_words
+from bot.text.vocabulary import list_sentence_words, one_of
 
 _MAX_TEXT_WORDS: Final = 40
+_CONJUNCTIONS: Final = one_of("and or &")
 _PREPOSITIONS: Final = BOUNDS | {"of", "about", "for"}
 """A date that follows one of these may belong to the text: `prepare for thursday`."""
+_DATE_MODIFIERS: Final = _PREPOSITIONS | _CONJUNCTIONS | {"not", "no"}
+"""A text that ends with one of these may have taken it from the date: `call not friday`."""
 _ELISION: Final = re.compile(r"(\w['’])(\w.*)")
 
 Element = Param | str
@@ -38,7 +42,7 @@ def match_sentence(
 
     Returns:
         The arguments and whether they are exact, or None if no template matches. They are not exact if the text
-        contains a mention or another date.
+        contains a mention or another date, or if a word at its ends may belong to a neighbour.
     """
     for template in signature.command.sentences:
         conditions = {token.name: token.value for token in tokenize(template) if token.name}
@@ -90,18 +94,31 @@ def _split_elision(tokens: Sequence[Token]) -> Sequence[Token]:
 
 
 def _is_exact(spans: Mapping[Param, Sequence[Token]], elements: Sequence[Element]) -> bool:
+    """Return whether the text is certain: nothing in it or at its ends could belong to another parameter."""
     param = next(filter(_is_text, spans))
-    position, text = elements.index(param), spans[param]
+    text = spans[param]
     if is_quoted_text(text):
         return True
-    following = elements[position + 1 :][:1]
-    boundary = [text[-1], *(spans[element][0] for element in following if isinstance(element, Param))]
+    following = elements[elements.index(param) + 1 :][:1]
+    dates = [spans[element] for element in following if isinstance(element, Param)]
     return (
         len(text) <= _MAX_TEXT_WORDS
-        and not any(token.raw.casefold() in _PREPOSITIONS for token in boundary)
-        and not (len(boundary) > 1 and resembles_date_word(text[-1].raw))  # `to call Ben tomorow 3pm`
-        and not any("@" in token.raw for token in text)
+        and not any("@" in token.raw or token.name for token in text)
+        and text[0].raw.casefold() not in _CONJUNCTIONS  # `@ben and Cleo draft it`
+        and text[-1].raw.casefold() not in _DATE_MODIFIERS
+        and not any(span_in(join_raw(span)) for span in spans.values())  # `shorten it by 10 minutes`
+        and all(_has_clear_start(date, text[-1]) for date in dates)
         and not _contains_date(text)
+    )
+
+
+def _has_clear_start(date: Sequence[Token], previous: Token) -> bool:
+    """Return whether a date that follows a text without a keyword can begin neither a word earlier nor later."""
+    first = date[0].raw.casefold()
+    return not (
+        resembles_date_word(previous.raw)  # `call Ben tomorow 3pm`, `call between 3 and 5pm`
+        or first in _PREPOSITIONS
+        or (is_number(first) and is_date(join_raw(date[1:])))  # `read chapter 3 friday`
     )
 
 
