@@ -339,6 +339,22 @@ async def test_a_typed_vote_that_is_not_an_option_opens_the_ballot(world: World)
     assert "Saved: “it is late”" in (await ana.presses("Confirm")).text
 
 
+async def test_a_ballot_shows_the_typed_words_that_it_usually_has_no_field_for(world: World) -> None:
+    ana, *_ = await three(world)
+    await ana.says('/poll "Where?" Rome, Lima method:ranked')
+    await ana.says('/poll "Who?" Al, Bo, Cy, Di, Ed, Flo method:ranked')
+    await ana.says('/call "Adopt the report" parts:"Scope | Fees"')
+    ballot = await ana.opens("/vote P-1 Rome is too far")
+    assert {field.name: field.value for field in ballot.fields}["reason"] == "is too far"
+    assert "You wrote: “is too busy”" in text_of(await ana.opens("/vote P-2 Al is too busy"))
+    assert "You wrote: “yes except 2”" in text_of(await ana.opens("/vote P-3 yes except 2"))
+
+
+async def test_a_quoted_objection_is_posted_whatever_it_says(world: World) -> None:
+    ana = await with_poll(world)
+    assert (await ana.says('/object P-1 "no objection"')).text.startswith("Objection posted")
+
+
 async def test_the_words_of_a_secret_vote_are_not_stored(world: World) -> None:
     ana, *_ = await three(world)
     await ana.says('/poll "Adopt?" secret')

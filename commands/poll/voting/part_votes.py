@@ -20,6 +20,7 @@ from commands.poll.rules.part_lists import UnknownPart, read_by_number, to_all
 from commands.poll.rules.terms import Rules, read_rules
 from commands.poll.values import CARD
 from commands.poll.views import parts as views
+from commands.poll.views.answers import quote_invalid_vote
 from commands.poll.views.words import button
 from storage import outbox, record
 from storage.groups import interests
@@ -51,7 +52,7 @@ def vote(
             text = Text("You have no vote on part {part}. Leave it out.", part=number)
         raise malformed("choice", text) from None
     except ValueError:
-        raise reject_choice(call, views.how_to_vote(rules)) from None
+        raise reject_choice(call, quote_invalid_vote(whole, typed, views.how_to_vote(rules))) from None
     if OBJECT in said.values():
         raise _needs_a_reason(whole)
     if place.entered_by and INTEREST in said.values():

@@ -1,32 +1,22 @@
-"""An objection needs a reason, and the part that it is about."""
+"""The part of a proposal that an objection is about."""
 
 from __future__ import annotations
 
 import re
-from typing import Final
 
 from bot.boundary import Door
 from bot.feature import Call
-from bot.refusals import Fault, Refusal, Why, malformed
+from bot.refusals import Fault, Refusal, Why
 from bot.text import Text
 from bot.text.phrases import lines
-from bot.text.vocabulary import one_of, read_also, spelt_out
+from bot.text.vocabulary import spelt_out
 from commands.objection.commands import Kind, Raise
 from commands.poll.api import voting
 from storage.polls import polls
 from storage.session import Session
 
-_NOTHING: Final = one_of("no objection, no objections, none, nothing, i have none, we have none")
 _OFFERED, _LABEL, _SHOWN = 4, 40, 300
 """Parts on buttons, characters of each, and of a text that is asked about."""
-
-
-def must_object(command: Raise) -> None:
-    """Raises Refusal for a reason that is none."""
-    said = spelt_out(command.text).strip(" .!。")
-    read_also(said)
-    if said in _NOTHING:
-        raise malformed("text", Text("This says that you do not object. What would go wrong?"))
 
 
 def with_part(call: Call[Session], command: Raise) -> Raise:
