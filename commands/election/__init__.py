@@ -28,9 +28,15 @@ feature = Feature[Session](
         Handler(commands.Elect, names.elect),
         Handler(
             commands.Stand,
-            nominations.nominate,
+            nominations.stand,
             {"poll": nominations.require_can_nominate},
             window=nominations.fill_form,
+        ),
+        Handler(
+            commands.Nominate,
+            nominations.nominate,
+            {"poll": nominations.require_can_nominate},
+            window=nominations.fill_nomination_form,
         ),
         Handler(
             commands.Withdraw,

@@ -102,11 +102,11 @@ class Again(Command):
 
 class Stand(Command):
     path = "election stand"
-    also = ("election nominate", "member stand")
+    also = ("member stand",)
     title = submit = Text("Stand")
     about = Text("Stand for election, or nominate somebody")
     right = Right.SEATED
-    form = ("who", "statement")
+    form = ("statement",)
     example = Text('/election stand P-1 "I have led two drafting teams."')
 
     poll: Annotated[Poll, _poll]
@@ -122,6 +122,29 @@ class Stand(Command):
     who: Annotated[
         Named | None, Person(about=Text("whom you nominate, if not yourself"), label=Text("Who?"))
     ] = None
+
+
+class Nominate(Command):
+    """Unlike `Stand`, it requires a nominee, so that it never makes the caller a candidate by omission."""
+
+    path = "election nominate"
+    title = submit = Text("Nominate somebody")
+    about = Text("Nominate somebody for election")
+    right = Right.SEATED
+    form = ("reason",)
+    example = Text('/election nominate P-1 @ben "He knows our rules well."')
+
+    poll: Annotated[Poll, _poll]
+    who: Annotated[Named, Person(about=Text("whom"), label=Text("Who?"))]
+    reason: Annotated[
+        str,
+        Lines(
+            about=Text("a few sentences for the nominee"),
+            label=Text("Why do you nominate them?"),
+            hint=Text("The nominee reads this."),
+            most=STATEMENT,
+        ),
+    ] = ""
 
 
 class Withdraw(Command):

@@ -13,7 +13,7 @@ from bot.feature import Call
 from bot.refusals import Refusal, malformed
 from bot.text import Text, verbatim
 from commands.election import names, vacancies, views
-from commands.election.commands import Stand, Withdraw
+from commands.election.commands import Nominate, Stand, Withdraw
 from storage import news, notifications, record
 from storage.groups import groups, seats
 from storage.polls import elections
@@ -28,7 +28,12 @@ def require_can_nominate(call: Call[Session], poll: Poll) -> None:
         names.may_stand(call, poll)
 
 
-def nominate(call: Call[Session], command: Stand) -> Reply:
+def nominate(call: Call[Session], command: Nominate) -> Reply:
+    """Nominate a member. Members who name themselves stand for election."""
+    return stand(call, Stand(poll=command.poll, statement=command.reason, who=command.who))
+
+
+def stand(call: Call[Session], command: Stand) -> Reply:
     """Nominate the person who is named. Without one, stand for election or accept a vacant seat."""
     poll = command.poll
     if command.who is not None and command.who.seat_id != call.seat.id:
@@ -38,22 +43,24 @@ def nominate(call: Call[Session], command: Stand) -> Reply:
     return names.stand(call, poll, command.statement)
 
 
+def fill_nomination_form(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
+    """Name the election."""
+    poll: Poll | None = known.get("poll")
+    return form if poll is None else replace(form, question=verbatim(poll.question))
+
+
 def fill_form(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
-    """Ask for the nominee and a reason if the caller nominates, and for their own statement if they stand."""
+    """Fill in the caller's earlier statement, or ask for a reason if they have named somebody else."""
     poll: Poll | None = known.get("poll")
     if poll is None:
         return form
-    form = replace(form, question=verbatim(poll.question))
-    if "who" in call.request.given:
-        who = [replace(field, required=True) for field in form.fields if field.name == "who"]
-        reason = [
-            replace(field, label=Text("Why do you nominate them?"), hint=Text("The nominee reads this."))
-            for field in form.fields
-            if field.name == "statement"
-        ]
-        return replace(form, title=views.NOMINATE, submit=views.NOMINATE, fields=(*who, *reason))
+    form = fill_nomination_form(call, known, form)
+    if any(field.name == "who" for field in form.fields):
+        label, hint = Text("Why do you nominate them?"), Text("The nominee reads this.")
+        return replace(form, title=views.NOMINATE, submit=views.NOMINATE).map_fields(
+            lambda field: replace(field, label=label, hint=hint) if field.name == "statement" else field
+        )
     mine = names.own(call, elections.of_poll(call.tx, poll))
-    form = replace(form, fields=tuple(field for field in form.fields if field.name != "who"))
     return form.filled({"statement": mine.statement if mine else ""})
 
 

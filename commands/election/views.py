@@ -47,7 +47,7 @@ def stand_button(poll: PollBase, *, has_stood: bool = False) -> Button:
 
 
 def nominate_button(poll: PollBase) -> Button:
-    return _button(poll, NOMINATE, "election stand", who="", window="yes")
+    return _button(poll, NOMINATE, "election nominate")
 
 
 def decline_button(poll: PollBase) -> Button:

@@ -41,6 +41,15 @@ async def test_nomination_by_another_member(world: World) -> None:
     assert "nominated" not in await read(eve, "/inbox")
 
 
+async def test_a_nomination_without_a_nominee_makes_nobody_a_candidate(world: World) -> None:
+    ana, ben, *_ = await established(world)
+    await open_nominations(ana, role="facilitator")
+    for line in ("/election nominate", "/election nominate P-2", '/election nominate "She listens."'):
+        assert not (await ben.says(line)).ok, line
+    form = await ben.opens("/election stand @chi she listens")
+    assert {field.name: field.value for field in form.fields}["who"] == "@chi"
+
+
 async def test_what_a_nomination_is_refused_for(world: World) -> None:
     ana, ben, chi, dan, eve, *_ = await established(world)
     await open_nominations(ana, dan, role="facilitator")
@@ -61,8 +70,8 @@ async def test_a_nomination_has_a_button(world: World) -> None:
     await ben.says("/poll show P-2")
     await ben.presses("Nominate somebody")
     assert isinstance(world.answer, Form)
-    assert [field.name for field in world.answer.fields] == ["who", "statement"]
-    assert (await ben.fills(world.answer, who="@chi", statement="She listens.")).ok
+    assert [field.name for field in world.answer.fields] == ["who", "reason"]
+    assert (await ben.fills(world.answer, who="@chi", reason="She listens.")).ok
     assert "nominated you" in await read(chi, "/inbox")
 
 
