@@ -16,7 +16,7 @@ from bot.offers import YES
 from bot.parse import drafts
 from bot.parse.forms import allowed_suggestions
 from bot.parse.parser import PreparedCommand
-from bot.parse.values import check_letters
+from bot.parse.values import check_letters, clean_prefix
 from bot.ports import T, Unavailable
 from bot.refusals import Refusal
 from bot.rights import check_rights
@@ -32,7 +32,9 @@ async def suggest_values(engine: Engine[T], request: Request, param_name: str, p
 
     def suggest(tx: T) -> Choices:
         ctx = engine.call(tx, request, request.given)
-        return Choices(tuple(allowed_suggestions(ctx, signature, signature.by_name[param_name], prefix)))
+        return Choices(
+            tuple(allowed_suggestions(ctx, signature, signature.by_name[param_name], clean_prefix(prefix)))
+        )
 
     try:
         check_letters(request)
