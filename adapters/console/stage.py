@@ -53,6 +53,7 @@ async def pass_time(clock: VirtualClock | AheadClock, scheduler: Scheduler[Any],
         await scheduler.run_pending()
     clock.move_to(target)
     await scheduler.run_pending()
+    scheduler.wake()  # The remaining timers are now due sooner than APScheduler has planned.
 
 
 Build = Callable[[Mapping[str, Gateway], Clock], App]
