@@ -16,6 +16,7 @@ from tests.stories.electing import (
     refuse,
     with_elected,
 )
+from tests.stories.test_rotas import holders
 from tests.world import World
 
 
@@ -158,7 +159,10 @@ async def test_a_recalled_facilitator_can_take_turns_in_a_rotation(world: World)
     await cast("P-4", "yes", ben, *others[:4])
     await finish(world)
     await accept(ana, '/rota create "facilitator" "every tuesday 14:00"')
-    assert "gus" in await read(ana, "/rota show R-1")
+    await world.passes(
+        days=14
+    )  # The order is drawn by lot, and only six of the seven turns are planned at first.
+    assert "gus" in await holders(world)
 
 
 async def test_a_member_by_a_chat_role_counts_from_their_first_action(world: World) -> None:
