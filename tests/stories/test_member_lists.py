@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import pytest
+
 from bot.refusals import Why
 from tests.stories.founding import chartered, seats_of, tea
 from tests.world import World
@@ -78,6 +80,7 @@ async def test_many_faults_are_counted_not_recited(world: World) -> None:
     assert "25 more lines do not fit." in refused.text
 
 
+@pytest.mark.slow
 async def test_a_list_has_two_thousand_lines_at_most(world: World) -> None:
     ana = await tea(world)
     form = await ana.opens("/member import")

@@ -346,6 +346,7 @@ async def test_an_ally_cannot_cancel_or_delay_it_either(world: World) -> None:
     assert not await facts(world, "poll.put-off")
 
 
+@pytest.mark.slow
 async def test_other_polls_cannot_crowd_out_a_recall(world: World) -> None:
     ana, ben, *_ = await established(world)
     for number in range(100):

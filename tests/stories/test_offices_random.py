@@ -460,9 +460,8 @@ SCENARIOS = [
 ]
 
 
-@pytest.mark.parametrize(
-    "seed", [0, 1, 2, *(pytest.param(seed, marks=pytest.mark.slow) for seed in range(3, SEEDS))]
-)
+@pytest.mark.slow
+@pytest.mark.parametrize("seed", range(SEEDS))
 async def test_insiders_cannot_defeat_a_vote_on_an_office(world: World, seed: int) -> None:
     decide, office, is_elected = SCENARIOS[seed % len(SCENARIOS)]
     await found_group(world, office, is_elected)

@@ -44,7 +44,8 @@ from tests.stories.histories import (
 )
 from tests.stories.mixed_world import Received, open_mixed_world
 
-QUICK_HISTORIES = 4
+QUICK_HISTORIES = 2
+MIN_HISTORIES_FOR_AVERAGE = 4
 HISTORIES = int(os.environ.get("PROMISE_HISTORIES", "16"))
 MAX_MESSAGES_PER_WEEK = 3
 """Unrequested messages per person, on average. A single history with ten deadlines a week may need more."""
@@ -368,7 +369,7 @@ def message_rates() -> Iterator[list[float]]:
     """Collect each history's messages per person and week, and check their average at the end."""
     rates: list[float] = []
     yield rates
-    if len(rates) >= QUICK_HISTORIES:
+    if len(rates) >= MIN_HISTORIES_FOR_AVERAGE:
         assert mean(rates) <= MAX_MESSAGES_PER_WEEK
 
 

@@ -7,6 +7,8 @@ import re
 from datetime import timedelta
 from typing import Any
 
+import pytest
+
 from adapters.discord.interaction import SEND
 from tests.adapters.discord import payloads
 from tests.adapters.discord.double import Fault
@@ -119,6 +121,7 @@ async def test_a_malformed_event_does_not_end_the_bot(town: Town) -> None:
     assert (await ana.uses("inbox")).text, "and where it broke, there is another"
 
 
+@pytest.mark.slow
 async def test_a_rate_limit_is_waited_for_and_a_failure_repeated(town: Town, ana: Somebody) -> None:
     limited = {"message": "You are being rate limited.", "retry_after": 1.2, "global": False}
     town.discord.faults += [

@@ -137,6 +137,7 @@ async def test_a_discord_that_does_not_tell(server: Discord, fault: Fault, said:
     assert "it knows all of ours" in told or "it does not know" in told, "the rest is told all the same"
 
 
+@pytest.mark.slow
 async def test_the_program_looks_at_the_homes_of_its_database(town: Town, tmp_path: Path) -> None:
     await town.person("ana", administrator=True).uses("group create", name="Tea")
     given = {"DISCORD_TOKEN": town.discord.token, "CONVENOR_DISCORD_API_URL": town.discord.base}

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import pytest
+
 from bot.boundary import Reader
 from bot.charters import read_charter
 from bot.text.phrases import rules_name
@@ -17,6 +19,7 @@ async def get_preset_in_force(site: Site) -> str:
     return read_charter((await site.world.reads(lambda tx: charters.in_force(tx, 1))).rules).preset
 
 
+@pytest.mark.slow
 async def test_each_selected_preset_is_adopted_and_can_be_undone(site: Site, browser: Browser) -> None:
     """The group already has an open poll, which is older than each change."""
     hana = (await started(site)).hana
