@@ -12,58 +12,52 @@ from bot.addresses import AccountRef
 from bot.text import Text
 from storage import revocations
 from storage.db.base import Model, personal, table
-from storage.db.prepared import Statement, insert
-from storage.db.query import row
-from storage.db.transaction import Transaction
+from storage.db.session import Session
 from storage.groups import links
 from storage.groups.tables import ACCOUNT, HAS_ACCOUNT
 
 
 class DelegationRow(Model, table=True):
-    """`issuer_number` is the participant number of the coordinator who received the link."""
+    """An account whose link or code was handed to a coordinator."""
 
     __tablename__ = "delegation"
 
     account: str = personal(Text("links that a coordinator made for you"), primary_key=True)
     issuer_number: int
+    """The participant number of that coordinator."""
 
 
 DELEGATION = table(DelegationRow)
-_ADD = insert(DelegationRow, "account", "issuer_number")
 IS_DELEGATED = sa.exists().where(DELEGATION.c.account == ACCOUNT.c.ref).correlate_except(DELEGATION)
 """The condition that an `ACCOUNT` row is delegated."""
 HAS_OWN_ACCOUNT = HAS_ACCOUNT.where(~IS_DELEGATED)
 """The condition that the holder of a `SEAT` row has a chat account or an email address."""
 
 
-def add(tx: Transaction, account: AccountRef, issuer_number: int) -> None:
+def add(session: Session, account: AccountRef, issuer_number: int) -> None:
     """Mark an account as delegated."""
-    tx.write(_ADD, account=str(account), issuer_number=issuer_number)
+    session.add(DelegationRow(account=str(account), issuer_number=issuer_number))
 
 
-@row(int)
-def _find_issuer(account: str) -> Statement:
-    return sa.select(DELEGATION.c.issuer_number).where(DELEGATION.c.account == account)
-
-
-def find_issuer(tx: Transaction, account: AccountRef) -> int | None:
+def find_issuer(session: Session, account: AccountRef) -> int | None:
     """Return the coordinator's participant number, or None if the account is not delegated."""
-    return _find_issuer(tx, str(account))
+    delegation = session.get(DelegationRow, str(account))
+    return delegation.issuer_number if delegation else None
 
 
-def is_delegated(tx: Transaction, account: AccountRef) -> bool:
+def is_delegated(session: Session, account: AccountRef) -> bool:
     """Return whether the link or code for this account was handed to a coordinator."""
-    return find_issuer(tx, account) is not None
+    return find_issuer(session, account) is not None
 
 
-def list_own_accounts(tx: Transaction, person_id: int) -> list[AccountRef]:
+def list_own_accounts(session: Session, person_id: int) -> list[AccountRef]:
     """List the accounts of a person that are not delegated."""
-    return [account for account in links.accounts(tx, person_id) if not is_delegated(tx, account)]
+    return [account for account in links.accounts(session, person_id) if not is_delegated(session, account)]
 
 
-def revoke(tx: Transaction, person_id: int, now: datetime) -> None:
+def revoke(session: Session, person_id: int, now: datetime) -> None:
     """End the links, codes and sessions that coordinators have issued for a person."""
-    for account in links.accounts(tx, person_id):
-        if is_delegated(tx, account):
-            revocations.revoke(tx, account, now)
-            links.delete_code(tx, person_id)
+    for account in links.accounts(session, person_id):
+        if is_delegated(session, account):
+            revocations.revoke(session, account, now)
+            links.delete_code(session, person_id)

@@ -3,24 +3,23 @@
 from datetime import datetime
 from typing import Final
 
-import sqlalchemy as sa
-from sqlmodel import Field
+from sqlmodel import Field, col, delete, select
 
 from bot.addresses import AccountRef
 from bot.auth import REVERT_PERIOD
 from bot.text import Text
 from storage.db.base import Model, moment, personal, table
-from storage.db.prepared import Statement, insert_new
-from storage.db.query import row, writes
-from storage.db.transaction import Transaction
-from storage.outbox import IS_CARD, OUTBOX
+from storage.db.session import Session
+from storage.outbox import IS_CARD, OutboxRow
 
 NOTICE: Final = "email changed"
 """The kind of message to the previous address. Its subject is the key of the change."""
 
 
-class EmailChange(Model):
+class EmailChange(Model, table=True):
     """One change. Ids increase, so they order the changes of an account."""
+
+    __tablename__ = "email_change"
 
     id: int = Field(default=None, primary_key=True)
     key: str = Field(unique=True)
@@ -33,57 +32,36 @@ class EmailChange(Model):
         return self.changed_at + REVERT_PERIOD
 
 
-class EmailChangeRow(EmailChange, table=True):
-    __tablename__ = "email_change"
+EMAIL_CHANGE = table(EmailChange)
 
 
-EMAIL_CHANGE = table(EmailChangeRow)
-_ADD = insert_new(EmailChangeRow, "key", "account", "changed_at")
-
-
-def add(tx: Transaction, key: str, account: AccountRef, now: datetime) -> None:
+def add(session: Session, key: str, account: AccountRef, now: datetime) -> None:
     """Record that the address of an account has changed."""
-    tx.write_new(_ADD, key=key, account=str(account), changed_at=now)
+    session.add(EmailChange(key=key, account=str(account), changed_at=now))
 
 
-@row(EmailChange)
-def find_by_key(key: str) -> Statement:
+def find_by_key(session: Session, key: str) -> EmailChange | None:
     """Return a change, which may have expired."""
-    return sa.select(EMAIL_CHANGE).where(EMAIL_CHANGE.c.key == key)
+    return session.exec(select(EmailChange).where(EmailChange.key == key)).first()
 
 
-@row(EmailChange)
-def _find_latest(account: str) -> Statement:
-    changes = sa.select(EMAIL_CHANGE).where(EMAIL_CHANGE.c.account == account)
-    return changes.order_by(EMAIL_CHANGE.c.id.desc()).limit(1)
-
-
-def find_changed_at(tx: Transaction, account: AccountRef, now: datetime) -> datetime | None:
+def find_changed_at(session: Session, account: AccountRef, now: datetime) -> datetime | None:
     """Return the time of the account's latest change, if it can still be reversed."""
-    latest = _find_latest(tx, str(account))
+    query = select(EmailChange).where(EmailChange.account == str(account))
+    latest = session.exec(query.order_by(col(EmailChange.id).desc()).limit(1)).first()
     return latest.changed_at if latest and now < latest.expires_at else None
 
 
-@writes
-def delete_from(account: str, first_id: int) -> Statement:
+def delete_from(session: Session, account: str, first_id: int) -> None:
     """Delete a change and all later ones of its account."""
-    return sa.delete(EMAIL_CHANGE).where(EMAIL_CHANGE.c.account == account, EMAIL_CHANGE.c.id >= first_id)
+    changes = col(EmailChange.account) == account, col(EmailChange.id) >= first_id
+    session.exec(delete(EmailChange).where(*changes))
 
 
-def purge(tx: Transaction, now: datetime) -> None:
+def purge(session: Session, now: datetime) -> None:
     """Delete the changes that have expired, and their notices."""
-    _delete_notices(tx, now - REVERT_PERIOD)
-    _delete_changes(tx, now - REVERT_PERIOD)
-
-
-@writes
-def _delete_notices(before: datetime) -> Statement:
-    expired = sa.select(EMAIL_CHANGE.c.key).where(EMAIL_CHANGE.c.changed_at < before)
-    return sa.delete(OUTBOX).where(
-        OUTBOX.c.kind == sa.literal(NOTICE), OUTBOX.c.subject.in_(expired), IS_CARD
-    )
-
-
-@writes
-def _delete_changes(before: datetime) -> Statement:
-    return sa.delete(EMAIL_CHANGE).where(EMAIL_CHANGE.c.changed_at < before)
+    has_expired = col(EmailChange.changed_at) < now - REVERT_PERIOD
+    keys = select(EmailChange.key).where(has_expired)
+    notices = col(OutboxRow.kind) == NOTICE, col(OutboxRow.subject).in_(keys), IS_CARD
+    session.exec(delete(OutboxRow).where(*notices))
+    session.exec(delete(EmailChange).where(has_expired))

@@ -1,21 +1,19 @@
-"""The words that a group has explained for itself."""
+"""The glossary: terms that a group has defined for itself."""
 
 from datetime import datetime
 
 import sqlalchemy as sa
-from sqlmodel import Field
+from sqlmodel import Field, col, delete, func, select
 
 from bot.text import Text
 from storage.db.base import KeptText, Model, moment, personal, table
 from storage.db.normalize import folded
-from storage.db.prepared import Statement, upsert
-from storage.db.query import one, row, rows, writes
-from storage.db.transaction import Transaction
+from storage.db.session import Session
 from storage.groups.seats import named
 
 
 class WordBase(Model):
-    """Word and meaning are the group's, as the question of a poll is."""
+    """The columns of a glossary entry. Its texts belong to the group, and stay when the author is erased."""
 
     group_id: int = Field(foreign_key="group.id", primary_key=True)
     folded: KeptText = Field(primary_key=True)
@@ -23,67 +21,77 @@ class WordBase(Model):
     word: KeptText
     meaning: KeptText
     author: int = personal(Text("words that you explained"), kept=True)
-    """Who wrote the meaning as it is now."""
+    """The participant who wrote the current meaning."""
     at: datetime = moment()
 
 
 class WordRow(WordBase, table=True):
+    """A term and its meaning."""
+
     __tablename__ = "glossary_word"
 
 
 class Word(WordBase):
+    """A glossary entry with its author's name."""
+
     name: str
-    """Of the author."""
 
 
 WORD = table(WordRow)
 _WORDS = sa.select(WORD, named(WORD.c.group_id, WORD.c.author).label("name"))
-_KEEP = upsert(WordRow, ("group_id", "folded"), "key", "word", "meaning", "author", "at")
 
 
 def as_sought(word: str) -> str:
-    """A word as it is compared: "EPDP?" finds "epdp"."""
+    """Normalize a term for comparison, so that "EPDP?" finds "epdp"."""
     return folded(word).strip("?!.,:;¿¡？！。\"'“”«» ")
 
 
 def keep(
-    tx: Transaction, group_id: int, key: str, word: str, meaning: str, author: int, at: datetime
+    session: Session, group_id: int, key: str, word: str, meaning: str, author: int, at: datetime
 ) -> None:
-    """Adds a word, or gives it another meaning."""
-    values = {"key": key, "word": word, "meaning": meaning, "author": author, "at": at}
-    tx.write(_KEEP, group_id=group_id, folded=as_sought(word), **values)
+    """Add a term, or replace its meaning. The caller must hold the group's lock."""
+    session.merge(
+        WordRow(
+            group_id=group_id,
+            folded=as_sought(word),
+            key=key,
+            word=word,
+            meaning=meaning,
+            author=author,
+            at=at,
+        )
+    )
 
 
-@writes
-def remove(key: str) -> Statement:
-    return sa.delete(WORD).where(WORD.c.key == key)
+def remove(session: Session, key: str) -> None:
+    """Delete a glossary entry."""
+    session.exec(delete(WordRow).where(col(WordRow.key) == key))
 
 
-@row(Word)
-def by_key(group_id: int, key: str) -> Statement:
-    return _WORDS.where(WORD.c.group_id == group_id, WORD.c.key == key)
+def by_key(session: Session, group_id: int, key: str) -> Word | None:
+    """Return the group's entry with this key."""
+    row = session.exec(_WORDS.where(WORD.c.group_id == group_id, WORD.c.key == key)).first()
+    return Word.model_validate(row) if row else None
 
 
-def find(tx: Transaction, group_id: int, typed: str) -> Word | None:
-    return _by_word(tx, group_id, as_sought(typed))
+def find(session: Session, group_id: int, typed: str) -> Word | None:
+    """Return the group's entry for a term, ignoring case and surrounding punctuation."""
+    row = session.exec(_WORDS.where(WORD.c.group_id == group_id, WORD.c.folded == as_sought(typed))).first()
+    return Word.model_validate(row) if row else None
 
 
-@row(Word)
-def _by_word(group_id: int, sought: str) -> Statement:
-    return _WORDS.where(WORD.c.group_id == group_id, WORD.c.folded == sought)
+def of_group(session: Session, group_id: int, since: datetime) -> list[Word]:
+    """List the entries written at or after a given time, alphabetically."""
+    query = _WORDS.where(WORD.c.group_id == group_id, WORD.c.at >= since).order_by(WORD.c.folded)
+    return [Word.model_validate(row) for row in session.exec(query).all()]
 
 
-@rows(Word)
-def of_group(group_id: int, since: datetime) -> Statement:
-    """What was written `since` then, from A to Z."""
-    return _WORDS.where(WORD.c.group_id == group_id, WORD.c.at >= since).order_by(WORD.c.folded)
+def count(session: Session, group_id: int) -> int:
+    """Count a group's entries."""
+    return session.exec(select(func.count()).where(WordRow.group_id == group_id)).one()
 
 
-@one(int)
-def count(group_id: int) -> Statement:
-    return sa.select(sa.func.count()).select_from(WORD).where(WORD.c.group_id == group_id)
-
-
-@row(str)
-def any_word(group_id: int, since: datetime) -> Statement:
-    return sa.select(WORD.c.key).where(WORD.c.group_id == group_id, WORD.c.at >= since).limit(1)
+def any_word(session: Session, group_id: int, since: datetime) -> bool:
+    """Return whether the group has an entry written at or after a given time."""
+    query = select(WordRow.key).where(WordRow.group_id == group_id, WordRow.at >= since)
+    return session.exec(query.limit(1)).first() is not None

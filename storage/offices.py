@@ -16,7 +16,7 @@ from bot.refusals import Refusal, not_allowed
 from bot.text import Code, Text, Words
 from bot.text.seat_words import role_words, term_day
 from storage import delegations, outbox, record
-from storage.db.transaction import Transaction
+from storage.db.session import Session
 from storage.groups import disqualifications, groups, links, seats, terms
 from storage.groups.seats import MemberSeat
 from storage.groups.terms import Position
@@ -81,9 +81,9 @@ def has_mandate(seat: MemberSeat, now: datetime) -> bool:
     return seat.mandate_poll_id is not None and is_running
 
 
-def has_elected_coordinator(tx: Transaction, group_id: int) -> bool:
+def has_elected_coordinator(session: Session, group_id: int) -> bool:
     """Return whether any coordinator of a group holds a mandate."""
-    return any(seat.mandate_poll_id for seat in seats.with_role(tx, group_id, Role.COORDINATOR.value))
+    return any(seat.mandate_poll_id for seat in seats.with_role(session, group_id, Role.COORDINATOR.value))
 
 
 def is_protected(call: Caller, seat: MemberSeat) -> bool:
@@ -430,9 +430,9 @@ def _disqualify_resigned(call: Caller, seat: MemberSeat) -> None:
         disqualifications.add(call.tx, seat.id, seat.role, seat.term_until)
 
 
-def appoint_founder(tx: Transaction, seat_id: int) -> None:
+def appoint_founder(session: Session, seat_id: int) -> None:
     """Make the first member of a new group its coordinator."""
-    seats.change(tx, seat_id, role=Role.COORDINATOR.value)
+    seats.get_row(session, seat_id).role = Role.COORDINATOR
 
 
 def end_membership(call: Caller, seat: MemberSeat, entry: int, *, removed: bool = False) -> None:
@@ -470,7 +470,7 @@ def restore_term(call: Caller, seat: MemberSeat, before: Position, term_count: i
         Refusal: See `require_can_change`.
     """
     change_office(call, seat, before, Authority.TERM_END)
-    seats.change(call.tx, seat.id, terms=term_count)
+    seats.get_row(call.tx, seat.id).terms = term_count
 
 
 def require_can_hand_over(call: Caller, seat: MemberSeat, person_id: int | None = None) -> None:
@@ -490,7 +490,7 @@ def merge_offices(call: Caller, ended: MemberSeat, kept: MemberSeat) -> None:
     if ended.role.rank > kept.role.rank or (ended.role is kept.role and has_mandate(ended, call.at)):
         elections.settle_place(call.tx, ended.group_id, ended.number)
         _write(call, kept, Position(ended.role, ended.term_until, kept.votes), ended.mandate_poll_id)
-        seats.change(call.tx, kept.id, terms=ended.terms)
+        seats.get_row(call.tx, kept.id).terms = ended.terms
 
 
 def _write(call: Caller, seat: MemberSeat, new: Position, mandate_poll_id: int | None) -> None:
@@ -499,16 +499,9 @@ def _write(call: Caller, seat: MemberSeat, new: Position, mandate_poll_id: int |
         # A new date for a term that is far from its end is a correction, and not a further term.
         is_renewed = seat.term_until <= call.at + terms.SOON and new.until > seat.term_until + terms.SOON
         count = count if is_renewed else seat.terms
-    seats.update_voter(
-        call.tx,
-        seat.id,
-        call.at,
-        role=new.role.value,
-        votes=new.votes,
-        term_until=new.until,
-        terms=count,
-        mandate_poll_id=mandate_poll_id,
-    )
+    row = seats.edit_voter(call.tx, seat.id, call.at)
+    row.role, row.votes, row.mandate_poll_id = new.role, new.votes, mandate_poll_id
+    row.term_until, row.terms = new.until, count
     if seat.term_until or new.until:
         terms.watch(call.tx, seat.group_id, new.until, call.at)
 
@@ -547,9 +540,10 @@ def keep_mapped_role(call: Caller, seat: MemberSeat) -> None:
 
 
 def _write_mapped_role(call: Caller, seat: MemberSeat, role: Role | None) -> None:
-    seats.change(call.tx, seat.id, mapped_role=role.value if role else "")
+    row = seats.get_row(call.tx, seat.id)
+    row.mapped_role = role.value if role else ""
     if seat.lent is not None and seat.lent.value == seat.mapped_role and seat.lent_until is None:
-        seats.change(call.tx, seat.id, lent_role=None)
+        row.lent_role = None
 
 
 # The audit log and the channel
@@ -569,14 +563,14 @@ def announce(call: Caller, entry: int) -> None:
 
     Changes that are committed together, such as those of an import, share one message.
     """
-    tx, group_id, now = call.tx, call.group.id, call.at
+    session, group_id, now = call.tx, call.group.id, call.at
     key = announce, group_id
-    tx.shared.setdefault(key, []).append(entry)
+    session.shared.setdefault(key, []).append(entry)
 
     def post() -> None:
-        entries = tx.shared.pop(key)
+        entries = session.shared.pop(key)
         subject = "/".join(map(str, (group_id, len(entries), *entries[:MAX_ANNOUNCED])))
-        for home in groups.homes(tx, group_id):
-            outbox.post(tx, ANNOUNCEMENT, subject, home, now)
+        for home in groups.homes(session, group_id):
+            outbox.post(session, ANNOUNCEMENT, subject, home, now)
 
-    tx.at_end(key, post)
+    session.at_end(key, post)

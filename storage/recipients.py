@@ -12,9 +12,7 @@ import sqlalchemy as sa
 
 from bot.daily import MAILED
 from bot.people import Group
-from storage.db.prepared import Prepared, Statement
-from storage.db.query import rows
-from storage.db.transaction import Transaction
+from storage.db.session import Session
 from storage.digests import DIGEST
 from storage.groups import groups
 from storage.groups.tables import COORDINATES, HOME, PRESENT, SEAT, in_own_groups
@@ -47,39 +45,28 @@ class Recipient(NamedTuple):
 
 
 class _Source(NamedTuple):
+    """Where the recipients of one kind are stored."""
+
     table: sa.Table
-    key: sa.Column[Any]
-    name: sa.Column[Any]
+    key: sa.Column[str]
+    name: sa.Column[str]
     condition: sa.ColumnElement[bool]
 
 
 _SOURCES: Final = {
     RecipientKind.WEBHOOK: _Source(WEBHOOK, WEBHOOK.c.key, WEBHOOK.c.host, sa.true()),
     RecipientKind.MAILING_LIST: _Source(
-        HOME, HOME.c.channel, HOME.c.name, HOME.c.channel.like(sa.literal(f"{MAILED}:/%@%"))
+        HOME, HOME.c.channel, HOME.c.name, HOME.c.channel.like(f"{MAILED}:/%@%")
     ),
-    RecipientKind.REPORT: _Source(DIGEST, DIGEST.c.key, DIGEST.c.sent_to, DIGEST.c.sent_to != sa.literal("")),
+    RecipientKind.REPORT: _Source(DIGEST, DIGEST.c.key, DIGEST.c.sent_to, DIGEST.c.sent_to != ""),
 }
 OF_COORDINATORS = tuple(
     in_own_groups(source.table, COORDINATES, source.condition) for source in _SOURCES.values()
 )
 """For `Overview.sought`."""
-_SET_OWNER: Final = {
-    kind: Prepared(
-        sa.update(source.table)
-        .where(source.key == sa.bindparam("recipient", type_=sa.String))
-        .values(owner_number=sa.bindparam("owner", type_=sa.Integer))
-    )
-    for kind, source in _SOURCES.items()
-}
-_CLEAR_OWNERS: Final = tuple(
-    Prepared(sa.update(source.table).values(owner_number=sa.literal(NO_OWNER)))
-    for source in _SOURCES.values()
-)
 
 
-@rows(Recipient)
-def list_of_group(group_id: int) -> Statement:
+def list_of_group(session: Session, group_id: int) -> list[Recipient]:
     """List the recipients of a group, by kind and name."""
 
     def select(kind: RecipientKind, source: _Source) -> sa.Select[*tuple[Any, ...]]:
@@ -94,31 +81,33 @@ def list_of_group(group_id: int) -> Statement:
         )
         return sa.select(*columns).where(source.table.c.group_id == group_id, source.condition)
 
-    return sa.union_all(*(select(*item) for item in _SOURCES.items())).order_by("kind", "name")
+    query = sa.union_all(*(select(*item) for item in _SOURCES.items())).order_by("kind", "name")
+    return [Recipient(*row) for row in session.exec(query).all()]
 
 
-def list_paused(tx: Transaction, group: Group, now: datetime) -> list[Recipient]:
+def list_paused(session: Session, group: Group, now: datetime) -> list[Recipient]:
     """List the recipients of a group that are paused."""
-    return [recipient for recipient in list_of_group(tx, group.id) if recipient.is_paused(group, now)]
+    return [recipient for recipient in list_of_group(session, group.id) if recipient.is_paused(group, now)]
 
 
-def is_paused(tx: Transaction, group: Group, key: str, now: datetime) -> bool:
+def is_paused(session: Session, group: Group, key: str, now: datetime) -> bool:
     """Return whether the recipient with this key is paused."""
-    return any(recipient.key == key for recipient in list_paused(tx, group, now))
+    return any(recipient.key == key for recipient in list_paused(session, group, now))
 
 
-def is_list_paused(tx: Transaction, address: str, now: datetime) -> bool:
+def is_list_paused(session: Session, address: str, now: datetime) -> bool:
     """Return whether the mailing list with this outbox address is paused."""
-    group = groups.at(tx, address)
-    return group is not None and is_paused(tx, group, address, now)
+    group = groups.at(session, address)
+    return group is not None and is_paused(session, group, address, now)
 
 
-def set_owner(tx: Transaction, kind: RecipientKind, key: str, owner_number: int) -> None:
-    """Make a participant answer for a recipient, which resumes it if it was paused."""
-    tx.write(_SET_OWNER[kind], recipient=key, owner=owner_number)
+def set_owner(session: Session, kind: RecipientKind, key: str, owner_number: int) -> None:
+    """Make a participant responsible for a recipient, which resumes it. A loaded row is not refreshed."""
+    source = _SOURCES[kind]
+    session.exec(sa.update(source.table).where(source.key == key).values(owner_number=owner_number))
 
 
-def pause_all(tx: Transaction) -> None:
+def pause_all(session: Session) -> None:
     """Pause every recipient on this server."""
-    for statement in _CLEAR_OWNERS:
-        tx.write(statement)
+    for source in _SOURCES.values():
+        session.exec(sa.update(source.table).values(owner_number=NO_OWNER))

@@ -1,31 +1,33 @@
-"""What groups ask of each other. A request is one row for all of them, so their pages cannot disagree. Each group on it
-has a side, with a number of its own. Groups speak here, not people: who did it stands in the record of their group."""
+"""Liaison requests between groups.
+
+All groups share one row for a request, so their pages cannot disagree. Each group involved has a side, with its own
+number. Who acted for a group is stored only in that group's audit log.
+"""
 
 from datetime import datetime
 from enum import StrEnum
-from typing import Any, Final
 
 import sqlalchemy as sa
-from sqlmodel import Field
+from sqlmodel import Field, col, func, select
 
 from bot.frozen import frozen
-from bot.people import Stage
-from storage.db.base import ALWAYS, KeptText, Model, moment, table
-from storage.db.prepared import Statement, insert_new, update, upsert
-from storage.db.query import one, row, rows, writes
-from storage.db.transaction import Transaction
+from bot.people import Group, Stage
+from storage.db.base import ALWAYS, KeptText, Model, enum, moment, table
+from storage.db.session import Session
 from storage.family import OtherGroup
 from storage.groups.people import GROUP_COLUMNS, as_group
 from storage.groups.tables import FACILITATES, GROUP, PRESENT, SEAT, in_own_groups
 
 
 class Status(StrEnum):
+    """The status of a liaison request."""
+
     OFFERED = "offered"
-    """To anybody in the family."""
+    """It is open to any related group."""
     WAITING = "waiting"
     RECEIVED = "received"
     CONSIDERED = "considered"
-    """Members are asked."""
+    """The members are being consulted."""
     UNDER_WAY = "under way"
     ANSWERED = "answered"
     """The group that asked has not said yet whether that is enough."""
@@ -38,52 +40,61 @@ class Status(StrEnum):
 
 
 class RequestBase(Model):
+    """The columns of a liaison request."""
+
     id: int = Field(default=None, primary_key=True)
     key: KeptText = Field(unique=True)
     asker_id: int = Field(foreign_key="group.id")
     text: KeptText
     asked_at: datetime = moment()
     is_offer: bool
-    state: KeptText
+    state: Status = enum(Status)
     holder_id: int
-    """The group that has it now. 0 while it is offered."""
-    taken_by: int
+    """The group that holds it now, or 0 while it is on offer."""
+    taken_by: int = 0
     """The number of the member there who took the offer, or 0."""
     due_at: datetime = moment()
 
     @property
     def is_over(self) -> bool:
+        """Whether it has reached a final status."""
         return self.state in (Status.DONE, Status.DECLINED, Status.WITHDRAWN, Status.LAPSED)
 
     @property
     def owes_answer(self) -> bool:
-        """Whether the group that has it does."""
+        """Whether the group that holds it has yet to respond."""
         return not self.is_over and self.state not in (Status.OFFERED, Status.ANSWERED)
 
 
 class RequestRow(RequestBase, table=True):
+    """A liaison request."""
+
     __tablename__ = "group_request"
 
 
 class SideBase(Model):
+    """The columns of a group's side of a request."""
+
     request_id: int = Field(foreign_key="group_request.id", primary_key=True)
     group_id: int = Field(foreign_key="group.id", primary_key=True)
     number: int
     from_id: int
-    """The id of the group from which this one has it. 0 for the group that asks."""
+    """The id of the group that sent or referred it to this one, or 0 for the sender."""
     since: datetime = moment()
     is_advice: bool = False
-    """It came from one of this group's own parts, and so it has to be answered."""
+    """Whether it came from a subgroup, and therefore requires a response."""
     is_unknown: bool = False
-    """It came from strangers, and nobody here has taken it up. Only members find it, and only if they look."""
+    """Whether it came from an unrelated group and has not been taken up. Only members see it, without notification."""
     left_at: int = 0
-    """The last step that this group reads: it gave the request back, or another one took the offer. Else 0."""
+    """The last `Step` that this group may read, if it declined the request or another group took the offer, or 0."""
     is_open: bool = True
     changed_at: datetime = moment()
-    """Like `is_open` it follows the request, for the indexes."""
+    """This and `is_open` are copied from the request so that they can be indexed."""
 
 
 class SideRow(SideBase, table=True):
+    """A group's side of a request."""
+
     __tablename__ = "request_side"
     __table_args__ = (
         sa.UniqueConstraint("group_id", "number"),
@@ -93,7 +104,7 @@ class SideRow(SideBase, table=True):
 
 
 class Side(SideBase):
-    """With what is known of its group."""
+    """A side with the name and visibility of its group."""
 
     name: str
     public_from: datetime | None
@@ -101,14 +112,16 @@ class Side(SideBase):
 
     @property
     def short(self) -> str:
+        """The id that people type in this group."""
         return f"Q-{self.number}"
 
     def was_public(self, at: datetime) -> bool:
+        """Return whether the group was public at a given time."""
         return self.public_from is not None and self.public_from <= at
 
 
 class Request(RequestBase):
-    """As the group `group_id` has it."""
+    """A request as the group `group_id` sees it."""
 
     group_id: int
     number: int
@@ -120,9 +133,9 @@ class Request(RequestBase):
     is_open: bool
     changed_at: datetime
     is_public: bool
-    """The group that asks was public then, and still is."""
+    """Whether the sender was public when it asked, and still is."""
     zone: str
-    """Of the group that asks: its days are meant."""
+    """The time zone of the sender, in which due dates are meant."""
 
     @property
     def short(self) -> str:
@@ -130,18 +143,21 @@ class Request(RequestBase):
         return f"Q-{self.number}"
 
     def is_late(self, at: datetime) -> bool:
+        """Return whether a response is overdue at a given time."""
         return self.is_open and self.owes_answer and self.due_at <= at
 
 
 class OwnRequest(Request):
-    """In a group of one person."""
+    """A request in one of a person's groups."""
 
     is_theirs: bool
-    """They facilitate there, or have taken it."""
+    """Whether they facilitate in that group or have taken the request."""
 
 
-class Step(Model):
-    """What the group `group_id` did. `to_id`: the group that has it from then on, if that changed."""
+class Step(Model, table=True):
+    """An action of the group `group_id` on a request. `to_id` is the group that holds the request afterwards."""
+
+    __tablename__ = "request_step"
 
     id: int = Field(default=None, primary_key=True)
     request_id: int = Field(foreign_key="group_request.id", index=True)
@@ -155,27 +171,24 @@ class Step(Model):
     at: datetime = moment()
 
 
-class StepRow(Step, table=True):
-    __tablename__ = "request_step"
-
-
 @frozen
 class Receiver:
-    """Whom people name for a request."""
+    """The recipient that was named for a request."""
 
     other: OtherGroup | None
-    """None: anybody."""
+    """None for an offer to any related group."""
 
     @property
     def typed(self) -> str:
+        """The recipient as people type it."""
         return self.other.typed if self.other else "anybody"
 
 
-REQUEST, SIDE, STEP = table(RequestRow), table(SideRow), table(StepRow)
+REQUEST, SIDE = table(RequestRow), table(SideRow)
 _ASKER = GROUP.alias("asker")
 _IS_PUBLIC = _ASKER.c.public_from.is_not(None) & (_ASKER.c.public_from <= REQUEST.c.asked_at)
 _REQUESTS = (
-    sa.select(REQUEST, *SIDE.c[1:], sa.type_coerce(_IS_PUBLIC, sa.Boolean).label("is_public"), _ASKER.c.zone)
+    sa.select(REQUEST, *SIDE.c[1:], _IS_PUBLIC.label("is_public"), _ASKER.c.zone)
     .join_from(SIDE, REQUEST, REQUEST.c.id == SIDE.c.request_id)
     .join(_ASKER, _ASKER.c.id == REQUEST.c.asker_id)
 )
@@ -183,141 +196,117 @@ WAITING = in_own_groups(SIDE)
 """For `Overview.sought`."""
 
 
-@row(Request)
-def by_key(group_id: int, key: str) -> Statement:
-    return _REQUESTS.where(SIDE.c.group_id == group_id, REQUEST.c.key == key)
+def by_key(session: Session, group_id: int, key: str) -> Request | None:
+    """Return the request with this key as a group sees it, or None if the group is not involved."""
+    query = _REQUESTS.where(SIDE.c.group_id == group_id, REQUEST.c.key == key)
+    row = session.exec(query).first()
+    return Request.model_validate(row) if row else None
 
 
-@row(Request)
-def by_number(group_id: int, number: int) -> Statement:
-    return _REQUESTS.where(SIDE.c.group_id == group_id, SIDE.c.number == number)
+def by_number(session: Session, group_id: int, number: int) -> Request | None:
+    """Return the request that has this number in a group, or None."""
+    query = _REQUESTS.where(SIDE.c.group_id == group_id, SIDE.c.number == number)
+    row = session.exec(query).first()
+    return Request.model_validate(row) if row else None
 
 
-@row(Request)
-def of_asker(key: str) -> Statement:
-    """As the group that asks has it."""
-    return _REQUESTS.where(SIDE.c.group_id == REQUEST.c.asker_id, REQUEST.c.key == key)
+def of_asker(session: Session, key: str) -> Request | None:
+    """Return the request with this key as its sender sees it, or None."""
+    query = _REQUESTS.where(SIDE.c.group_id == REQUEST.c.asker_id, REQUEST.c.key == key)
+    row = session.exec(query).first()
+    return Request.model_validate(row) if row else None
 
 
-@rows(Request)
 def listed(
+    session: Session,
     group_id: int,
     is_open: bool,
     most: int,
     skip: int = 0,
     public_since: datetime = ALWAYS,
     public: bool = False,
-) -> Statement:
-    """Open ones: those that owe an answer first, by date. Others: the newest first. For the `public`, only what they
-    may read."""
-    may_be_read = _IS_PUBLIC & ~SIDE.c.is_unknown & (SIDE.c.since >= public_since)
-    query = _REQUESTS.where(
-        SIDE.c.group_id == group_id,
-        SIDE.c.is_open == is_open,
-        ~sa.type_coerce(public, sa.Boolean) | may_be_read,
-    )
-    is_answered = REQUEST.c.state == sa.literal(Status.ANSWERED.value)
-    due = sa.case((SIDE.c.is_open, REQUEST.c.due_at))
-    order = SIDE.c.is_open & is_answered, due, SIDE.c.changed_at.desc(), SIDE.c.number
-    return query.order_by(*order).limit(most).offset(skip)
+) -> list[Request]:
+    """List a group's open or closed requests.
+
+    Open requests are ordered by due date, with answered ones last. Closed requests are ordered by their last
+    change, latest first. With `public`, only public requests that reached the group at or after `public_since` are
+    listed.
+    """
+    query = _REQUESTS.where(SIDE.c.group_id == group_id, SIDE.c.is_open == is_open)
+    if public:
+        query = query.where(_IS_PUBLIC, ~SIDE.c.is_unknown, SIDE.c.since >= public_since)
+    if is_open:
+        query = query.order_by(REQUEST.c.state == Status.ANSWERED, REQUEST.c.due_at)
+    query = query.order_by(SIDE.c.changed_at.desc(), SIDE.c.number).limit(most).offset(skip)
+    return [Request.model_validate(row) for row in session.exec(query).all()]
 
 
-@rows(Request)
-def asked_since(group_id: int, changed_after: datetime) -> Statement:
-    """Those that the group asks, and that have changed since then."""
-    either = SIDE.c.is_open.in_([sa.true(), sa.false()])  # For the index.
+def asked_since(session: Session, group_id: int, changed_after: datetime) -> list[Request]:
+    """List the requests that a group has sent and that changed after a given time."""
+    either = SIDE.c.is_open.in_([True, False])  # Lets the database use `ix_request_side_open`.
     own = SIDE.c.group_id == group_id, REQUEST.c.asker_id == group_id
-    return _REQUESTS.where(*own, either, SIDE.c.changed_at > changed_after).order_by(SIDE.c.number)
+    query = _REQUESTS.where(*own, either, SIDE.c.changed_at > changed_after).order_by(SIDE.c.number)
+    return [Request.model_validate(row) for row in session.exec(query).all()]
 
 
-@rows(OwnRequest)
-def for_person(person_id: int, is_open: bool, changed_after: datetime = ALWAYS) -> Statement:
-    """In all their groups, by date."""
+def for_person(
+    session: Session, person_id: int, is_open: bool, changed_after: datetime = ALWAYS
+) -> list[OwnRequest]:
+    """List the open or closed requests in all of a person's groups, by due date."""
     has_taken = (REQUEST.c.holder_id == SEAT.c.group_id) & (REQUEST.c.taken_by == SEAT.c.number)
-    query = _REQUESTS.add_columns(sa.type_coerce(FACILITATES | has_taken, sa.Boolean).label("is_theirs"))
+    is_theirs = sa.func.coalesce(FACILITATES | has_taken, sa.false(), type_=sa.Boolean)
+    query = _REQUESTS.add_columns(is_theirs.label("is_theirs"))
     query = query.join(SEAT, SEAT.c.group_id == SIDE.c.group_id).where(SEAT.c.person_id == person_id, PRESENT)
-    return query.where(SIDE.c.is_open == is_open, SIDE.c.changed_at > changed_after).order_by(
+    statement = query.where(SIDE.c.is_open == is_open, SIDE.c.changed_at > changed_after).order_by(
         REQUEST.c.due_at
     )
+    return [OwnRequest.model_validate(row) for row in session.exec(statement).all()]
 
 
-@rows(Side)
-def sides(request_id: int) -> Statement:
-    is_closed = sa.type_coerce(GROUP.c.stage == sa.literal(Stage.CLOSED.value), sa.Boolean)
+def sides(session: Session, request_id: int) -> list[Side]:
+    """List the sides of a request, by group id."""
+    is_closed = GROUP.c.stage == Stage.CLOSED.value
     known = GROUP.c.name, GROUP.c.public_from, is_closed.label("is_closed")
     query = sa.select(SIDE, *known).join(GROUP, GROUP.c.id == SIDE.c.group_id)
-    return query.where(SIDE.c.request_id == request_id).order_by(SIDE.c.group_id)
+    statement = query.where(SIDE.c.request_id == request_id).order_by(SIDE.c.group_id)
+    return [Side.model_validate(row) for row in session.exec(statement).all()]
 
 
-@rows(Step)
-def steps(request_id: int) -> Statement:
-    return sa.select(STEP).where(STEP.c.request_id == request_id).order_by(STEP.c.id)
+def steps(session: Session, request_id: int) -> list[Step]:
+    """List the history of a request, oldest first."""
+    return list(session.exec(select(Step).where(Step.request_id == request_id).order_by(col(Step.id))))
 
 
 # Between two groups
 
 
-@rows(Request)
-def given(by: int, to: int, most: int) -> Statement:
-    """What one group gave to another, the newest first, as that one has it."""
+def given(session: Session, by: int, to: int, most: int) -> list[Request]:
+    """List the requests that the group `by` sent or referred to the group `to`, newest first, as `to` sees them."""
     query = _REQUESTS.where(SIDE.c.from_id == by, SIDE.c.group_id == to)
-    return query.order_by(SIDE.c.since.desc(), SIDE.c.number.desc()).limit(most)
+    statement = query.order_by(SIDE.c.since.desc(), SIDE.c.number.desc()).limit(most)
+    return [Request.model_validate(row) for row in session.exec(statement).all()]
 
 
-@one(int)
-def untouched(by: int, to: int) -> Statement:
-    """How many of these nobody has taken up yet."""
+def untouched(session: Session, by: int, to: int) -> int:
+    """Count the requests from the group `by` that the group `to` has not taken up yet."""
     theirs = SIDE.c.from_id == by, SIDE.c.group_id == to, SIDE.c.is_open, REQUEST.c.holder_id == to
-    waits = REQUEST.c.state == sa.literal(Status.WAITING.value)
-    return sa.select(sa.func.count()).join_from(SIDE, REQUEST).where(*theirs, waits)
+    waits = REQUEST.c.state == Status.WAITING
+    query = sa.select(sa.func.count()).join_from(SIDE, REQUEST).where(*theirs, waits)
+    return session.scalars(query).one()
 
 
-@one(int)
-def from_strangers(group_id: int, since: datetime) -> Statement:
-    return sa.select(sa.func.count()).where(
-        SIDE.c.group_id == group_id, SIDE.c.is_unknown, SIDE.c.since > since
+def from_strangers(session: Session, group_id: int, since: datetime) -> int:
+    """Count the requests from unrelated groups that arrived after `since` and have not been taken up."""
+    query = select(func.count()).where(
+        SideRow.group_id == group_id, SideRow.is_unknown, SideRow.since > since
     )
+    return session.exec(query).one()
 
 
-@rows(as_group)
-def partners(group_id: int) -> Statement:
-    """The groups that it has asked, or that have asked it and were heard. No closed ones."""
+def partners(session: Session, group_id: int) -> list[Group]:
+    """List the active groups that this group has sent a request to, or whose request it has accepted."""
     asked = sa.select(SIDE.c.group_id).where(SIDE.c.from_id == group_id)
     heard = sa.select(SIDE.c.from_id).where(SIDE.c.group_id == group_id, ~SIDE.c.is_unknown)
-    living = GROUP.c.id.in_(sa.union(asked, heard)), GROUP.c.stage != sa.literal(Stage.CLOSED.value)
-    return sa.select(*GROUP_COLUMNS).where(*living).order_by(GROUP.c.folded, GROUP.c.id)
-
-
-# What happens to it
-
-CHANGING: Final = ("state", "holder_id", "taken_by", "due_at")
-_ADD = insert_new(RequestRow, *(name for name in RequestBase.model_fields if name != "id"))
-_CHANGE = update(RequestRow, *CHANGING)
-_SAVE_SIDE = upsert(SideRow, ("request_id", "group_id"), *[*SideBase.model_fields][2:])
-_ADD_STEP = insert_new(StepRow, *(name for name in Step.model_fields if name != "id"))
-
-
-def add(tx: Transaction, **values: Any) -> int:
-    return tx.write_new(_ADD, **values, taken_by=0)
-
-
-def change(tx: Transaction, request: RequestBase) -> None:
-    tx.write(_CHANGE, **request.model_dump(include={"id", *CHANGING}))
-
-
-def save_side(tx: Transaction, side: SideBase, **values: Any) -> None:
-    tx.write(_SAVE_SIDE, **side.model_dump(include=set(SideBase.model_fields)) | values)
-
-
-def add_step(tx: Transaction, step: Step) -> int:
-    return tx.write_new(_ADD_STEP, **step.model_dump(exclude={"id"}))
-
-
-@writes
-def remove_step(step_id: int) -> Statement:
-    return sa.delete(STEP).where(STEP.c.id == step_id)
-
-
-@writes
-def remove_side(request_id: int, group_id: int) -> Statement:
-    return sa.delete(SIDE).where(SIDE.c.request_id == request_id, SIDE.c.group_id == group_id)
+    living = GROUP.c.id.in_(sa.union(asked, heard)), GROUP.c.stage != Stage.CLOSED.value
+    query = sa.select(*GROUP_COLUMNS).where(*living).order_by(GROUP.c.folded, GROUP.c.id)
+    return [as_group(*row) for row in session.exec(query).all()]

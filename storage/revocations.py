@@ -4,14 +4,12 @@ from datetime import datetime
 from hashlib import sha256
 from typing import Final
 
-import sqlalchemy as sa
-from sqlmodel import Field
+from sqlmodel import Field, col, select
 
 from bot.addresses import AccountRef
 from storage.db.base import KeptText, Model, moment, table
-from storage.db.prepared import Statement, upsert
-from storage.db.query import row
-from storage.db.transaction import Transaction
+from storage.db.session import Session
+from storage.db.upsert import upsert
 
 _EVERYONE: Final = "*"
 
@@ -30,35 +28,32 @@ class RevocationRow(Model, table=True):
 
 
 REVOCATION = table(RevocationRow)
-_REVOKE = upsert(RevocationRow, ("subject", "includes_sessions"), "revoked_at")
 
 
 def _hash(account: AccountRef) -> str:
     return sha256(str(account).encode()).hexdigest()
 
 
-def revoke(tx: Transaction, account: AccountRef, now: datetime, *, includes_sessions: bool = True) -> None:
+def revoke(session: Session, account: AccountRef, now: datetime, *, includes_sessions: bool = True) -> None:
     """End the links of an account, and by default its sessions and calendar subscriptions."""
-    tx.write(_REVOKE, subject=_hash(account), includes_sessions=includes_sessions, revoked_at=now)
-
-
-def revoke_all(tx: Transaction, now: datetime) -> None:
-    """End all links, sessions and calendar subscriptions on this server."""
-    tx.write(_REVOKE, subject=_EVERYONE, includes_sessions=True, revoked_at=now)
-
-
-@row(lambda revoked_at: revoked_at)
-def _find_latest(subject: str, includes_sessions: bool) -> Statement:
-    applies = (REVOCATION.c.subject == subject) | (REVOCATION.c.subject == sa.literal(_EVERYONE))
-    covers = REVOCATION.c.includes_sessions | (REVOCATION.c.includes_sessions == includes_sessions)
-    return (
-        sa.select(REVOCATION.c.revoked_at)
-        .where(applies, covers)
-        .order_by(REVOCATION.c.revoked_at.desc())
-        .limit(1)
+    session.exec(
+        upsert(session, RevocationRow),
+        params={"subject": _hash(account), "includes_sessions": includes_sessions, "revoked_at": now},
     )
 
 
-def find_revoked_at(tx: Transaction, account: AccountRef, *, is_link: bool) -> datetime | None:
+def revoke_all(session: Session, now: datetime) -> None:
+    """End all links, sessions and calendar subscriptions on this server."""
+    session.exec(
+        upsert(session, RevocationRow),
+        params={"subject": _EVERYONE, "includes_sessions": True, "revoked_at": now},
+    )
+
+
+def find_revoked_at(session: Session, account: AccountRef, *, is_link: bool) -> datetime | None:
     """Return the time up to which the links, or else the sessions, of an account are revoked."""
-    return _find_latest(tx, _hash(account), not is_link)
+    subjects = _hash(account), _EVERYONE
+    query = select(RevocationRow.revoked_at).where(col(RevocationRow.subject).in_(subjects))
+    if not is_link:
+        query = query.where(RevocationRow.includes_sessions)
+    return session.exec(query.order_by(col(RevocationRow.revoked_at).desc()).limit(1)).first()

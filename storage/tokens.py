@@ -1,6 +1,6 @@
-"""Tokens by which a program acts for a person. Only their hashes are stored.
+"""API tokens, with which a program acts for a person. Only their hashes are stored.
 
-A token belongs to the account with which it was made, and goes where that account goes.
+A token belongs to the account that created it, and follows that account when people are merged.
 """
 
 from datetime import datetime
@@ -8,16 +8,14 @@ from enum import StrEnum
 from hashlib import sha256
 
 import sqlalchemy as sa
-from sqlmodel import Field
+from sqlmodel import Field, col, delete, select, update
 
 from bot.addresses import AccountRef
 from bot.auth import AuthLevel
 from bot.ports import TokenGrant
 from bot.text import Text
-from storage.db.base import Model, moment, personal, table
-from storage.db.prepared import Statement, insert
-from storage.db.query import row, rows, writes
-from storage.db.transaction import Transaction
+from storage.db.base import Model, enum, moment, personal, table
+from storage.db.session import Session
 from storage.groups.tables import ACCOUNT, PERSON
 
 
@@ -28,34 +26,32 @@ class TokenScope(StrEnum):
     WRITE = "write"
 
 
-class Token(Model):
+class Token(Model, table=True):
+    """An API token, created at `at`."""
+
+    __tablename__ = "token"
+
     key: str = Field(primary_key=True)
     account: str = personal(Text("tokens for other tools"), index=True)
     name: str
     hash: str = Field(unique=True)
     at: datetime = moment()
-    scope: str
+    scope: TokenScope = enum(TokenScope)
     expires_at: datetime = moment()
     last_used_at: datetime | None = moment(default=None, nullable=True)
     """Accurate to a minute. None: it was never used."""
 
 
-class TokenRow(Token, table=True):
-    __tablename__ = "token"
-
-
-TOKEN = table(TokenRow)
-_ADD = insert(TokenRow, *Token.model_fields)
-_TOKENS = sa.select(TOKEN).join_from(TOKEN, ACCOUNT, ACCOUNT.c.ref == TOKEN.c.account)
+TOKEN = table(Token)
 
 
 def _hash(secret: str) -> str:
-    """A token has 128 random bits, so a fast hash without a salt is enough."""
+    # A token has 128 random bits, so a fast hash without a salt is enough.
     return sha256(secret.encode()).hexdigest()
 
 
 def add(
-    tx: Transaction,
+    session: Session,
     key: str,
     account: AccountRef,
     name: str,
@@ -65,53 +61,51 @@ def add(
     expires_at: datetime,
 ) -> None:
     """Store a token. Only the hash of `secret` is kept."""
-    tx.write(
-        _ADD,
+    token = Token(
         key=key,
         account=str(account),
         name=name,
         hash=_hash(secret),
         at=now,
-        scope=scope.value,
+        scope=scope,
         expires_at=expires_at,
-        last_used_at=None,
     )
+    session.add(token)
 
 
-def _make_grant(key: str, account: str, name: str, scope: str, last_used_at: datetime | None) -> TokenGrant:
-    auth = AuthLevel.WRITE_TOKEN if scope == TokenScope.WRITE else AuthLevel.READ_TOKEN
-    return TokenGrant(key, AccountRef.parse(account), name, auth, last_used_at)
-
-
-@row(_make_grant)
-def _find_grant(hashed: str, now: datetime) -> Statement:
-    columns = TOKEN.c.key, ACCOUNT.c.ref, PERSON.c.name, TOKEN.c.scope, TOKEN.c.last_used_at
-    grants = _TOKENS.with_only_columns(*columns).join(PERSON, PERSON.c.id == ACCOUNT.c.person_id)
-    return grants.where(TOKEN.c.hash == hashed, TOKEN.c.expires_at > now)
-
-
-def find_grant(tx: Transaction, secret: str, now: datetime) -> TokenGrant | None:
+def find_grant(session: Session, secret: str, now: datetime) -> TokenGrant | None:
     """Return what a token allows, or None if it is unknown, expired or revoked."""
-    return _find_grant(tx, _hash(secret), now)
+    query = (
+        sa.select(Token, PERSON.c.name)
+        .join(ACCOUNT, ACCOUNT.c.ref == Token.account)
+        .join(PERSON, PERSON.c.id == ACCOUNT.c.person_id)
+        .where(col(Token.hash) == _hash(secret), col(Token.expires_at) > now)
+    )
+    if (row := session.exec(query).first()) is None:
+        return None
+    token, person_name = row
+    auth = AuthLevel.WRITE_TOKEN if token.scope is TokenScope.WRITE else AuthLevel.READ_TOKEN
+    return TokenGrant(token.key, AccountRef.parse(token.account), person_name, auth, token.last_used_at)
 
 
-@writes
-def set_used(key: str, now: datetime) -> Statement:
-    """Record when a token was last used."""
-    return sa.update(TOKEN).where(TOKEN.c.key == key).values(last_used_at=now)
+def set_used(session: Session, key: str, now: datetime) -> None:
+    """Record when a token was last used, unless it has been revoked meanwhile."""
+    session.exec(update(Token).where(col(Token.key) == key).values(last_used_at=now))
 
 
-@rows(Token)
-def of_person(person_id: int) -> Statement:
-    return _TOKENS.where(ACCOUNT.c.person_id == person_id).order_by(TOKEN.c.at, TOKEN.c.name)
+def of_person(session: Session, person_id: int) -> list[Token]:
+    """List the tokens of all of a person's accounts, oldest first. Expired ones are included."""
+    query = (
+        select(Token).join(ACCOUNT, ACCOUNT.c.ref == Token.account).where(ACCOUNT.c.person_id == person_id)
+    )
+    return list(session.exec(query.order_by(col(Token.at), Token.name)))
 
 
-@writes
-def remove(key: str) -> Statement:
-    return sa.delete(TOKEN).where(TOKEN.c.key == key)
+def remove(session: Session, key: str) -> None:
+    """Revoke a token."""
+    session.exec(delete(Token).where(col(Token.key) == key))
 
 
-@writes
-def delete_all() -> Statement:
-    """Revoke every token on this server."""
-    return sa.delete(TOKEN)
+def delete_all(session: Session) -> int:
+    """Revoke every token on this server, and return their number."""
+    return session.exec(delete(Token)).rowcount

@@ -1,7 +1,7 @@
-"""Keeps tokens of workspaces, and other secrets of platforms.
+"""The vault: workspace tokens, email addresses and other secrets.
 
-Values are encrypted (Fernet) with a key made from CONVENOR_SECRET_KEY. Each value holds its own place, so
-nobody can swap rows.
+Values are encrypted (Fernet) with a key derived from CONVENOR_SECRET_KEY. Each ciphertext includes its own space and
+key, so that swapped rows are detected.
 """
 
 from __future__ import annotations
@@ -14,32 +14,30 @@ from collections.abc import Mapping, Sequence
 from datetime import datetime
 from typing import TYPE_CHECKING
 
-import sqlalchemy as sa
-from sqlmodel import Field
+from sqlmodel import Field, col, delete, select
 
 from bot.addresses import mailbox_of
 from bot.ports import ADDRESSES, ENDING, Store, Unavailable
 from storage.db.base import KeptText, Model, table
-from storage.db.prepared import Statement, upsert
-from storage.db.query import row, rows, writes
-from storage.db.transaction import Transaction
+from storage.db.session import Session
+from storage.db.upsert import upsert
 
 if TYPE_CHECKING:
     from cryptography.fernet import Fernet
 
-    from storage.session import Session
+    from storage.session import Session as UnitOfWork
 
 PLAIN = "plain."
-"""Spaces with this beginning are not encrypted."""
+"""Spaces with this prefix are not encrypted."""
 FINDABLE = frozenset((ADDRESSES,))
-"""Spaces in which a key is found by its value, an e-mail address. A keyed hash of the mailbox leads to it: it names the
-space of a row with the same key, so both are forgotten together."""
+"""Spaces whose keys can be looked up by their value, an email address. Each value has an index row, whose space
+contains a keyed hash of the mailbox. Both rows have the same key, so they are deleted together."""
 _FOUND = f"{PLAIN}mailbox"
 _LANE = "vault"
 
 
 class VaultRow(Model, table=True):
-    """Only the value is encrypted."""
+    """One secret. Only `value` is encrypted."""
 
     __tablename__ = "vault"
 
@@ -49,52 +47,39 @@ class VaultRow(Model, table=True):
 
 
 VAULT = table(VaultRow)
-_PUT = upsert(VaultRow, ("space", "key"), "value")
 
 
-@row(str)
-def _value(space: str, key: str) -> Statement:
-    return sa.select(VAULT.c.value).where(VAULT.c.space == space, VAULT.c.key == key)
+def _list_items(session: Session, space: str) -> list[tuple[str, str]]:
+    query = select(VaultRow.key, VaultRow.value).where(VaultRow.space == space).order_by(VaultRow.key)
+    return [(key, value) for key, value in session.exec(query).all()]
 
 
-@rows(lambda key, value: (key, value))
-def _values(space: str) -> Statement:
-    return sa.select(VAULT.c.key, VAULT.c.value).where(VAULT.c.space == space).order_by(VAULT.c.key)
+def _list_keys(session: Session, space: str) -> list[str]:
+    return list(session.exec(select(VaultRow.key).where(VaultRow.space == space).order_by(VaultRow.key)))
 
 
-@rows(str)
-def _keys(space: str) -> Statement:
-    return sa.select(VAULT.c.key).where(VAULT.c.space == space).order_by(VAULT.c.key)
+def _delete_value(session: Session, space: str, key: str) -> None:
+    session.exec(delete(VaultRow).where(col(VaultRow.space) == space, col(VaultRow.key) == key))
 
 
-@writes
-def _drop(space: str, key: str) -> Statement:
-    return sa.delete(VAULT).where(VAULT.c.space == space, VAULT.c.key == key)
+def forget(session: Session, key: str) -> None:
+    """Delete the values with this key in all spaces, when an account or a webhook is deleted."""
+    session.exec(delete(VaultRow).where(col(VaultRow.key) == key))
 
 
-@writes
-def forget(key: str) -> Statement:
-    """Deletes all values with this key, since the account is erased."""
-    return sa.delete(VAULT).where(VAULT.c.key == key)
-
-
-@writes
-def _forget_until(today: str) -> Statement:
-    return sa.delete(VAULT).where(VAULT.c.space >= sa.literal(ENDING), VAULT.c.space < today)
-
-
-def forget_ended(tx: Transaction, at: datetime) -> None:
-    """Deletes what was kept until a day before this one."""
-    _forget_until(tx, f"{ENDING}{at:%Y%m%d}")
+def forget_ended(session: Session, at: datetime) -> None:
+    """Delete the values that expired before the day of `at`."""
+    today = f"{ENDING}{at:%Y%m%d}"
+    session.exec(delete(VaultRow).where(col(VaultRow.space) >= ENDING, col(VaultRow.space) < today))
 
 
 def count_unreadable(values: Sequence[str], secret: str | None) -> int:
-    """How many of these encrypted values were not written with this CONVENOR_SECRET_KEY."""
+    """Count the encrypted values that were not written with this CONVENOR_SECRET_KEY."""
     if secret is None:
         return len(values)
     from cryptography.fernet import InvalidToken
 
-    cipher, unread = _cipher_of(secret), 0
+    cipher, unread = _make_cipher(secret), 0
     for value in values:
         try:
             cipher.decrypt(value.encode())
@@ -103,7 +88,7 @@ def count_unreadable(values: Sequence[str], secret: str | None) -> int:
     return unread
 
 
-def _cipher_of(secret: str) -> Fernet:
+def _make_cipher(secret: str) -> Fernet:
     from cryptography.fernet import Fernet
     from cryptography.hazmat.primitives.hashes import SHA256
     from cryptography.hazmat.primitives.kdf.hkdf import HKDF
@@ -113,76 +98,91 @@ def _cipher_of(secret: str) -> Fernet:
 
 
 class StoredVault:
-    """The vault of one database (bot.ports.Vault). `secret` is CONVENOR_SECRET_KEY."""
+    """The database implementation of `bot.ports.Vault`. `secret` is CONVENOR_SECRET_KEY."""
 
-    def __init__(self, store: Store[Session], secret: str | None) -> None:
+    def __init__(self, store: Store[UnitOfWork], secret: str | None) -> None:
         self._store = store
         self._secret = secret
         self._cipher: Fernet | None = None
 
     async def get(self, space: str, key: str) -> str | None:
-        return await self._store.read(lambda tx: self.read(tx, space, key))
+        return await self._store.read(lambda session: self.read(session, space, key))
 
-    def read(self, tx: Session, space: str, key: str) -> str | None:
-        value = _value(tx, space, key)
-        return None if value is None else self._opened(space, key, value)
+    def read(self, session: Session, space: str, key: str) -> str | None:
+        """Return a value within the caller's transaction."""
+        query = select(VaultRow.value).where(VaultRow.space == space, VaultRow.key == key)
+        value = session.exec(query).first()
+        return None if value is None else self._decrypt(space, key, value)
 
     async def all(self, space: str) -> Mapping[str, str]:
-        values = await self._store.read(lambda tx: _values(tx, space))
-        return {key: self._opened(space, key, value) for key, value in values}
+        values = await self._store.read(lambda session: _list_items(session, space))
+        return {key: self._decrypt(space, key, value) for key, value in values}
 
     async def keys(self, space: str, value: str) -> Sequence[str]:
         if await self.get(_FOUND, space) is None:
-            await self._find_all(space)
-        found = self._found(space, value)
-        return await self._store.read(lambda tx: _keys(tx, found))
+            await self._build_index(space)
+        found = self._make_index_space(space, value)
+        return await self._store.read(lambda session: _list_keys(session, found))
 
-    def found(self, tx: Session, space: str, value: str) -> Sequence[str]:
-        """The same as `keys` within a transaction."""
-        return _keys(tx, self._found(space, value))
+    def found(self, session: Session, space: str, value: str) -> Sequence[str]:
+        """List the keys that have a given value, within the caller's transaction."""
+        return _list_keys(session, self._make_index_space(space, value))
 
     async def put(self, space: str, key: str, value: str) -> None:
-        await self._store.write(lambda tx: self.write(tx, space, key, value), lane=_LANE)
+        await self._store.write(lambda session: self.write(session, space, key, value), lane=_LANE)
 
-    def write(self, tx: Session, space: str, key: str, value: str) -> None:
-        """The same within a transaction."""
-        before = self.read(tx, space, key) if space in FINDABLE else None
-        tx.write(_PUT, space=space, key=key, value=self._closed(space, key, value))
+    def write(self, session: Session, space: str, key: str, value: str) -> None:
+        """Store a value within the caller's transaction."""
+        before = self.read(session, space, key) if space in FINDABLE else None
+        session.exec(
+            upsert(session, VaultRow),
+            params={"space": space, "key": key, "value": self._encrypt(space, key, value)},
+        )
         if before is not None:
-            _drop(tx, self._found(space, before), key)
+            _delete_value(session, self._make_index_space(space, before), key)
         if space in FINDABLE:
-            tx.write(_PUT, space=self._found(space, value), key=key, value="")
+            session.exec(
+                upsert(session, VaultRow),
+                params={"space": self._make_index_space(space, value), "key": key, "value": ""},
+            )
 
     async def drop(self, space: str, key: str) -> None:
         assert space not in FINDABLE, "what people have is forgotten with their account"
-        await self._store.write(lambda tx: _drop(tx, space, key), lane=_LANE)
+        await self._store.write(lambda session: _delete_value(session, space, key), lane=_LANE)
 
-    async def _find_all(self, space: str) -> None:
-        """Writes the hashes of what was kept before there were any."""
-        values = await self._store.read(lambda tx: _values(tx, space))
+    async def _build_index(self, space: str) -> None:
+        """Write the index rows for values that were stored without one."""
+        values = await self._store.read(lambda session: _list_items(session, space))
 
         def hashed() -> list[dict[str, str]]:
-            opened = ((key, self._opened(space, key, value)) for key, value in values)
-            return [{"space": self._found(space, value), "key": key, "value": ""} for key, value in opened]
+            opened = ((key, self._decrypt(space, key, value)) for key, value in values)
+            return [
+                {"space": self._make_index_space(space, value), "key": key, "value": ""}
+                for key, value in opened
+            ]
 
         found = [*await asyncio.to_thread(hashed), {"space": _FOUND, "key": space, "value": ""}]
-        await self._store.write(lambda tx: tx.write_many(_PUT, found), lane=_LANE)
 
-    def _found(self, space: str, value: str) -> str:
-        """The space of the row that tells where a value stands."""
+        def write_index(session: Session) -> None:
+            session.exec(upsert(session, VaultRow), params=found)
+
+        await self._store.write(write_index, lane=_LANE)
+
+    def _make_index_space(self, space: str, value: str) -> str:
+        """Return the space of a value's index row."""
         assert space in FINDABLE, space
         secret = (self._secret or "").encode()
         return f"{_FOUND} {space} {hmac.digest(secret, mailbox_of(value).encode(), 'sha256').hex()}"
 
     # Encryption
 
-    def _closed(self, space: str, key: str, value: str) -> str:
+    def _encrypt(self, space: str, key: str, value: str) -> str:
         if space.startswith(PLAIN):
             return value
         packed = json.dumps([space, key, value]).encode()
         return self._fernet().encrypt(packed).decode()
 
-    def _opened(self, space: str, key: str, stored: str) -> str:
+    def _decrypt(self, space: str, key: str, stored: str) -> str:
         if space.startswith(PLAIN):
             return stored
         from cryptography.fernet import InvalidToken
@@ -207,5 +207,5 @@ class StoredVault:
                 " random text, and keep a copy of it apart from the database."
             )
         if self._cipher is None:
-            self._cipher = _cipher_of(self._secret)
+            self._cipher = _make_cipher(self._secret)
         return self._cipher

@@ -17,6 +17,7 @@ import pytest
 from psycopg.pq import TransactionStatus
 
 from storage.database import Database, head_version
+from tests.kept_sqlite import kept_engine
 
 _CONNECT, _VERSION = Database.connect, Database.version
 
@@ -78,6 +79,7 @@ class Kept:
         with pytest.MonkeyPatch.context() as patch:
             patch.setattr(psycopg, "connect", _Kept.connect)
             patch.setattr(Database, "connect", connect)
+            patch.setattr(Database, "session_engine", kept_engine)
             patch.setattr(Database, "version", version)
             yield
 

@@ -11,6 +11,8 @@ import threading
 from collections.abc import Callable, Sequence
 from typing import TypeVar
 
+import sqlalchemy as sa
+
 from storage.database import Database
 from storage.session import Session
 from storage.store import Connection, Store, _Outcome, _Queue, _waiting
@@ -25,11 +27,11 @@ class _Borrower(Connection):
         super().__init__(database, writes=False)
         self._writer, self._changes = writer, 0
 
-    def begin(self) -> Session:
-        self._writer.open()
+    def open(self) -> sa.Connection:
+        connection = self._writer.open()
         self._driver = self._writer._driver
         self._changes = self._driver.total_changes
-        return super().begin()
+        return connection
 
     def end(self) -> None:
         assert self._driver.total_changes == self._changes, "SQLite would not let a reader write"

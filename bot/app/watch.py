@@ -78,9 +78,7 @@ class Watch:
 
     async def _read_backlog(self, before: datetime) -> tuple[Backlog, list[Outage]]:
         def look(tx: Session) -> tuple[Backlog, list[Outage]]:
-            backlog = outages.backlog(tx, before)
-            assert backlog is not None
-            return backlog, outages.present(tx)
+            return outages.backlog(tx, before), outages.present(tx)
 
         return await self._engine.store.read(look)
 

@@ -78,9 +78,10 @@ def again(call: Call[Session], command: Again) -> Reply:
         consequences.last_about(tx, elections.CALL, poll.subject) or poll,
         last_poll(tx, poll.subject),
     )
-    election = elections.by_key(tx, poll.subject).model_copy(update={"key": call.key()})
+    earlier = elections.by_key(tx, poll.subject)
+    election = Election(key=call.key(), **earlier.model_dump(exclude={"id", "key"}))
     reply = _begin(call, election, first.question, end_of_day(call.at, call.group.zone, WEEK.days))
-    polls.change(tx, last.id, failed_at=None)  # It is dealt with.
+    polls.get_row(tx, last.id).failed_at = None  # It is dealt with.
     return reply
 
 
@@ -124,9 +125,9 @@ def _begin(call: Call[Session], election: Election, question: str, closes: datet
         text = Text("Members choose the coordinators of this group. Give people a week to stand.")
         raise malformed("closes", text)
     poll = asking.ask_for_names(call, question, closes, purpose=elections.CALL, subject=election.key)
-    election = elections.add(tx, election)
+    tx.save(election)
     for seat in at_stake:
-        elections.add_candidate(tx, election, seat.number, call.at, at_stake=True)
+        elections.add_candidate(tx, election, seat.number, call.at).at_stake = True
     facts = {**terms.Position(election.gives, election.until).facts, "places": election.places}
     if election.per_organisation:
         facts["per_organisation"] = election.per_organisation
@@ -255,23 +256,25 @@ def stand(call: Call[Session], poll: Poll, statement: str) -> Reply:
     everybody = elections.candidates(tx, election.id)
     mine = own(call, everybody)
     statement = statement or (mine.statement if mine else "")
-    values = {"stage": Stage.STANDS.value, "statement": statement, **description(seat, election)}
-    must_differ(mine and {name: getattr(mine, name) for name in values}, values)
+    organisation, term = description(seat, election)
+    before = mine and (mine.stage, mine.statement, mine.organisation, mine.term)
+    must_differ(before, (Stage.STANDS, statement, organisation, term))
     _must_have_room(everybody, mine)
     require_quota(call)
-    if mine is None:
-        elections.add_candidate(tx, election, seat.number, call.at, **values)
-    else:
-        is_new = mine.stage in (Stage.NONE, Stage.DECLINED)
-        elections.change(tx, mine, at=call.at if is_new else mine.at, **values)
+    row = (
+        elections.to_change(tx, mine) if mine else elections.add_candidate(tx, election, seat.number, call.at)
+    )
+    if row.stage in (Stage.NONE, Stage.DECLINED):
+        row.at = call.at
+    row.stage, row.statement, row.organisation, row.term = Stage.STANDS, statement, organisation, term
     record.note(call, "election.stood", poll, {"participant": seat.number}, statement=statement)
     asking.refresh_card(tx, poll)
     return views.stands(poll, statement)
 
 
-def description(seat: seats.MemberSeat, election: Election) -> dict[str, Any]:
-    """What voters read of a candidate, besides their own words."""
-    return {"organisation": seat.affiliation, "term": terms.next_term(seat, election.gives)}
+def description(seat: seats.MemberSeat, election: Election) -> tuple[str, int]:
+    """Return a candidate's organisation and which consecutive term they would serve, as shown to voters."""
+    return seat.affiliation, terms.next_term(seat, election.gives)
 
 
 def _must_have_room(everybody: Iterable[Candidate], mine: Candidate | None) -> None:
@@ -295,7 +298,7 @@ def may_withdraw(call: Call[Session], poll: Poll) -> Candidate:
 def withdraw(call: Call[Session], named: Poll, mine: Candidate) -> Reply:
     """Votes for them pass to the next choice of each voter."""
     tx, poll = call.tx, last_poll(call.tx, named.subject)
-    elections.change(tx, mine, stage=Stage.WITHDREW.value)
+    elections.to_change(tx, mine).stage = Stage.WITHDREW
     record.note(call, "election.withdrew", poll, {"participant": mine.participant})
     asking.refresh_card(tx, poll)
     return views.withdrew(poll, undo_step(call, Withdraw, poll=poll.key))
@@ -311,7 +314,7 @@ def stand_again(call: Call[Session], before: Mapping[str, Any]) -> Reply:
         raise changed_since()
     asking.must_be_open(poll, call.at)
     _must_have_room(everybody, mine)
-    elections.change(tx, mine, stage=Stage.STANDS.value)
+    elections.to_change(tx, mine).stage = Stage.STANDS
     record.note(call, "election.stood", poll, {"participant": mine.participant})
     asking.refresh_card(tx, poll)
     return Reply.of(Text("You stand again."))

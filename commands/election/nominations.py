@@ -88,11 +88,12 @@ def _nominate_other(call: Call[Session], poll: Poll, who: Named, reason: str) ->
     names.require_quota(call)
     # The entry does not name the nominee, who is not listed anywhere unless they accept.
     entry = record.note(call, "election.nominated", poll, reason=reason)
-    values = {"nomination_seq": entry}
-    if nominee is None:
-        elections.add_candidate(tx, election, seat.number, call.at, **values)
-    else:
-        elections.change(tx, nominee, **values)
+    row = (
+        elections.to_change(tx, nominee)
+        if nominee
+        else elections.add_candidate(tx, election, seat.number, call.at)
+    )
+    row.nomination_seq = entry
     notifications.wake(tx, seat.person_id, call.at, urgent=True)
     asked = Text("{name} has been asked, and is listed as a candidate after accepting.", name=seat.name)
     box = news.mailbox(tx, seat.person_id)
@@ -125,7 +126,7 @@ def withdraw(call: Call[Session], command: Withdraw) -> Reply:
     mine = names.may_withdraw(call, poll)
     if not mine.is_nominated:
         return names.withdraw(call, poll, mine)
-    elections.change(call.tx, mine, stage=Stage.DECLINED.value)
+    elections.to_change(call.tx, mine).stage = Stage.DECLINED
     record.note(call, "election.nomination-declined", poll)
     return Reply.of(Text("You have declined the nomination. You can still stand until nominations close."))
 

@@ -92,7 +92,9 @@ def _open_vote(call: Call[Session], asked: PollBase, election: Election) -> None
         text = Text("The vote could not open. {why} Then ask again.", why=refusal.text)
         raise Refusal(text, buttons=(views.again_button(asked),)) from refusal
     for option, (candidate, seat) in enumerate(zip(standing, people, strict=True), 1):
-        elections.change(tx, candidate, option=option, **names.description(seat, election))
+        row = elections.to_change(tx, candidate)
+        row.option = option
+        row.organisation, row.term = names.description(seat, election)
 
 
 def _count_fillable(
@@ -160,16 +162,17 @@ def _give_places(call: Call[Session], event: asking.ConsequenceDue, election: El
         elections.forfeit_vacancies(tx, election.group_id, each.participant, election.role)
     for rank, equals in enumerate(event.behind, len(won) + 1):
         for index in equals:
-            elections.change(tx, by_option[index], rank=rank)
+            elections.to_change(tx, by_option[index]).rank = rank
     for rank, each in enumerate(won, 1):
         give_place(call, poll, election, each, "election.won")
-        elections.change(tx, each, stage=Stage.ELECTED.value, rank=rank, has_place=True)
+        row = elections.to_change(tx, each)
+        row.stage, row.rank, row.has_place = Stage.ELECTED, rank, True
     for each in going:
         _end_term(call, poll, election, each)
     room_of = names.room_of_organisations(election, names.holders(tx, election))
     for each in (by_option[index] for index in event.passed_over):
         limit = Limit.STAKEHOLDER_GROUP if room_of(each.organisation) else Limit.AFFILIATION
-        elections.change(tx, each, passed_over=limit.value)
+        elections.to_change(tx, each).passed_over = limit.value
     call.emit(MembersChanged(tuple(each.participant for each in (*won, *going))))
 
 
@@ -196,7 +199,7 @@ def give_place(
     entry = record.note(call, kind, poll, {"participant": seat.number, **new.facts}, by=None)
     if seat.role.rank <= election.gives.rank:
         offices.change_office(call, seat, new, poll)
-        seats.change(tx, seat.id, answered_at=call.at)  # Their inbox tells of the role.
+        seats.get_row(tx, seat.id).answered_at = call.at  # Their inbox tells of the role.
         notifications.wake(tx, seat.person_id, call.at)
     return entry
 
@@ -207,7 +210,7 @@ def _end_term(call: Call[Session], poll: PollBase, election: Election, candidate
     if _is_for_officers(election):
         offices.disqualify(call, seat, election.gives, election.until)
     if offices.end_term(call, seat, election.gives):
-        elections.change(tx, candidate, term_ended=True)
+        elections.to_change(tx, candidate).term_ended = True
         facts = {"participant": seat.number, **Position.after_term(seat).facts}
         seq = record.note(call, "election.term-ended", poll, facts, by=None)
         notices.tell(call, seq, seat.name, [seat.person_id])

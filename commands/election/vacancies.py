@@ -78,9 +78,11 @@ def update_offers(call: Call[Session], election: Election) -> None:
     successors = _list_successors(call, election, everybody, len(_list_leavers(tx, election, everybody)))
     for each in everybody:
         if each.stage == Stage.ASKED and each not in successors:
-            elections.change(tx, each, stage=Stage.STANDS.value, offered_at=None)
+            row = elections.to_change(tx, each)
+            row.stage, row.offered_at = Stage.STANDS, None
         elif each.stage != Stage.ASKED and each in successors:
-            elections.change(tx, each, stage=Stage.ASKED.value, offered_at=call.at)
+            row = elections.to_change(tx, each)
+            row.stage, row.offered_at = Stage.ASKED, call.at
             poll = names.last_poll(tx, election.key)
             record.note(call, "election.asked", poll, {"participant": each.participant}, by=None)
             outbox.add_timer(tx, ExpireOffers.path, str(election.group_id), call.at + OFFER_PERIOD)
@@ -111,17 +113,18 @@ def accept(call: Call[Session], poll: Poll, mine: Candidate) -> Reply:
     leaver = seats.last_of(tx, election.group_id, leavers[0].participant)
     if leaver is not None and leaver.until is not None:
         offices.end_term(call, leaver, election.gives)
-    elections.change(tx, leavers[0], has_place=False)
+    elections.to_change(tx, leavers[0]).has_place = False
     if entry := results.give_place(call, poll, election, mine, "election.followed"):
         offices.announce(call, entry)
-    elections.change(tx, mine, stage=Stage.FOLLOWED.value, has_place=True)
+    row = elections.to_change(tx, mine)
+    row.stage, row.has_place = Stage.FOLLOWED, True
     call.emit(MembersChanged((mine.participant,)))
     return Reply.of(Text("Your role: {role}.", role=views.place(election)))
 
 
 def decline(call: Call[Session], poll: Poll, mine: Candidate) -> Reply:
     """Decline a vacant seat, which is then offered to the next runner-up."""
-    elections.change(call.tx, mine, stage=Stage.DECLINED.value)
+    elections.to_change(call.tx, mine).stage = Stage.DECLINED
     record.note(call, "election.declined", poll, {"participant": mine.participant})
     update_offers(call, elections.by_key(call.tx, poll.subject))
     return Reply.of(Text("Thank you. You do not take this place."))
@@ -135,7 +138,7 @@ def expire_offers(call: Call[Session], command: ExpireOffers) -> Reply:
     for election in () if group.stage is GroupStage.CLOSED else elections.current(tx, group.id, call.at):
         for each in elections.candidates(tx, election.id):
             if each.stage == Stage.ASKED and each.offered_at and each.offered_at + OFFER_PERIOD <= call.at:
-                elections.change(tx, each, stage=Stage.DECLINED.value)
+                elections.to_change(tx, each).stage = Stage.DECLINED
                 poll = names.last_poll(tx, election.key)
                 record.note(call, "election.offer-expired", poll, {"participant": each.participant}, by=None)
         update_offers(call, election)

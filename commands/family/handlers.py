@@ -58,15 +58,7 @@ def join(call: Call[Session], command: Join) -> Reply:
             )
             raise Refusal(text)
     until = due_in(call, "until", command.until, larger.zone) if command.until else None
-    new = LinkBase(
-        group_id=group.id,
-        larger_id=larger.id,
-        state=LinkState.PROPOSED,
-        until=until,
-        changed_by=0,
-        changed_at=call.at,
-    )
-    link = _save(call, new, "family.proposed")
+    link = _announce(call, family.propose(tx, group.id, larger.id, until, call.at), "family.proposed")
     coordinates = any(seat.person_id == call.person.id for seat in seats.coordinators(tx, larger.id))
     buttons = (*(views.buttons(link, larger.id)[:1] if coordinates else ()), *views.buttons(link, group.id))
     waits = Paragraph(
@@ -104,7 +96,9 @@ def agree(call: Call[Session], command: Agree) -> Reply:
         text = Text("The date has changed. {said}", said=views.stands(link, call.at))
         raise Refusal(text, buttons=views.buttons(link, call.group.id))
     _must_have_room(call.tx, link)
-    link = _save(call, link.model_copy(update={"state": LinkState.AGREED}), "family.agreed")
+    row = family.to_change(call.tx, link, call.group.id, call.at)
+    row.state = LinkState.AGREED
+    link = _announce(call, row, "family.agreed")
     return Reply((Paragraph(views.stands(link, call.at)), Buttons(views.buttons(link, call.group.id))))
 
 
@@ -126,21 +120,22 @@ def extend(call: Call[Session], command: Extend) -> Reply:
     may_extend(call, command.part)
     until = due_in(call, "until", command.until, call.group.zone)
     must_differ(command.part.until, until, views.stands(command.part, call.at))
-    return _change(call, Extend, command.part, "family.extended", {"until": until, "reason": command.reason})
+    row = family.to_change(call.tx, command.part, call.group.id, call.at)
+    row.until, row.reason = until, command.reason
+    return _reply_with_undo(call, Extend, command.part, _announce(call, row, "family.extended"))
 
 
 def end(call: Call[Session], command: End) -> Reply:
     """Either group ends it. Open requests stay."""
-    return _change(call, End, command.other, "family.ended", {"state": LinkState.ENDED})
+    row = family.to_change(call.tx, command.other, call.group.id, call.at)
+    row.state = LinkState.ENDED
+    return _reply_with_undo(call, End, command.other, _announce(call, row, "family.ended"))
 
 
-def _change(
-    call: Call[Session], command: type[Extend | End], link: Link, entry: str, changes: Mapping[str, Any]
-) -> Reply:
-    now = _save(call, link.model_copy(update=changes), entry)
-    was = link.model_dump(include={"group_id", "larger_id", "state", "until", "reason"})
+def _reply_with_undo(call: Call[Session], command: type[Extend | End], before: Link, after: Link) -> Reply:
+    was = before.model_dump(include={"group_id", "larger_id", "state", "until", "reason"})
     return Reply(
-        (Paragraph(views.stands(now, call.at)), Buttons(undo_step(call, command, was=was, at=call.at)))
+        (Paragraph(views.stands(after, call.at)), Buttons(undo_step(call, command, was=was, at=call.at)))
     )
 
 
@@ -156,15 +151,15 @@ def restore(call: Call[Session], before: Mapping[str, Any]) -> Reply:
         if present is not None:
             raise changed_since()
         _must_have_room(tx, link)
-    until = datetime.fromisoformat(was["until"]) if was["until"] else None
-    link = _save(call, link.model_copy(update={**was, "until": until}), "family.undone")
-    return Reply.of(views.stands(link, call.at))
+    row = family.to_change(tx, link, call.group.id, call.at)
+    row.state, row.reason = LinkState(was["state"]), was["reason"]
+    row.until = datetime.fromisoformat(was["until"]) if was["until"] else None
+    return Reply.of(views.stands(_announce(call, row, "family.undone"), call.at))
 
 
-def _save(call: Call[Session], new: LinkBase, entry: str) -> Link:
-    """With an entry in the record of both groups. The coordinators of the other one are told."""
+def _announce(call: Call[Session], new: LinkBase, entry: str) -> Link:
+    """Log a changed link in both groups, notify the other group's coordinators, and reset its timers."""
     tx, own = call.tx, call.group.id
-    family.save(tx, new.model_copy(update={"changed_by": own, "changed_at": call.at}))
     link = family.between(tx, new.group_id, new.larger_id)
     assert link is not None, "it was just written"
     facts: dict[str, Canonical] = {"part": link.part, "larger": link.larger}

@@ -25,7 +25,7 @@ Row = tuple[Words, Words]
 
 
 def show(call: Call[Session]) -> Reply:
-    group, about = call.group, groups.profile(call.tx, call.group.id).about
+    group, about = call.group, groups.get_row(call.tx, call.group.id).about
     is_home = not call.is_public and group.stage is not Stage.CLOSED
     needs = (
         [need for need in call.registry.waiting(call) if need.group in (group.id, None)] if is_home else []

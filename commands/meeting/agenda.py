@@ -20,9 +20,9 @@ from commands.meeting import views
 from commands.meeting.commands import AddTopic
 from commands.meeting.rules import AHEAD, next_time
 from storage import meetings, outbox, record, topics
-from storage.meetings import Meeting
+from storage.meetings import Meeting, MeetingStatus
 from storage.session import Session
-from storage.topics import Topic
+from storage.topics import Topic, TopicRow
 
 MOST: Final = 25
 """Topics that people can add to one meeting."""
@@ -125,12 +125,14 @@ def fix(call: Call[Session], group: Group, meeting: Meeting) -> None:
     tx, place = call.tx, 0
     for place, point in enumerate(points(call.registry, tx, group, meeting, call.at), 1):
         if point.topic is not None:
-            topics.change(tx, point.topic.id, place=place, meeting_id=meeting.id)
+            row = tx.get_one(TopicRow, point.topic.id)
         else:
-            topics.add(tx, group.id, meeting.id, place=place, title=point.title, about=point.about)
-    topics.add(tx, group.id, meeting.id, place=place + 1)
+            row = TopicRow(group_id=group.id, meeting_id=meeting.id, title=point.title, about=point.about)
+        row.place, row.meeting_id = place, meeting.id
+        tx.add(row)
+    tx.add(TopicRow(group_id=group.id, meeting_id=meeting.id, place=place + 1))
     first, *_ = topics.of_meeting(tx, meeting.id)
-    topics.change(tx, first.id, taken_at=call.at)
+    tx.get_one(TopicRow, first.id).taken_at = call.at
 
 
 def running(of_meeting: Sequence[Topic]) -> Topic | None:
@@ -140,7 +142,7 @@ def running(of_meeting: Sequence[Topic]) -> Topic | None:
 
 
 def may_add(call: Call[Session], meeting: Meeting) -> None:
-    if meeting.state not in (meetings.PLANNED, meetings.RUNNING):
+    if meeting.state not in (MeetingStatus.PLANNED, MeetingStatus.RUNNING):
         raise Refusal(Text("This meeting is over. Add it to the next one."))
 
 
@@ -162,11 +164,18 @@ def add_topic(call: Call[Session], command: AddTopic) -> Reply:
         place = known[-1].place + 1
     elif last is not None:
         place = last.place
-        topics.change(tx, last.id, place=place + 1)
+        tx.get_one(TopicRow, last.id).place = place + 1
     seq = record.note(call, "meeting.topic", meeting, text=command.text)
-    topics.add(
-        tx, meeting.group_id, meeting.id, place=place, raised_by=call.seat.number, text_seq=seq, minutes=command.minutes
-    )  # fmt: skip
+    tx.add(
+        TopicRow(
+            group_id=meeting.group_id,
+            meeting_id=meeting.id,
+            place=place,
+            raised_by=call.seat.number,
+            text_seq=seq,
+            minutes=command.minutes,
+        )
+    )
     meetings.refresh_card(tx, meeting)
     outbox.refresh_cards(tx, meetings.EVENT, meeting.key)
     return Reply(views.topic_added(meeting, command.text))

@@ -63,9 +63,8 @@ def keep(tx: Session, meeting: Meeting, parts: Sequence[Words], for_others: Sequ
 
 def read(tx: Session, meeting: Meeting, *, is_member: bool) -> tuple[Words, ...]:
     """Its parts. Empty where nothing was approved."""
-    texts = approved_minutes.of_meeting(tx, meeting.id) if meeting.approved_at is not None else None
-    packed = texts[0 if is_member else 1] if texts else ""
-    if not packed:
+    minutes = approved_minutes.of_meeting(tx, meeting.id) if meeting.approved_at is not None else None
+    if minutes is None:
         return ()
 
     def show(arg: Arg) -> Arg:
@@ -76,5 +75,5 @@ def read(tx: Session, meeting: Meeting, *, is_member: bool) -> tuple[Words, ...]
             return record.name_of(tx, meeting.group_id, int(number)) or Text("Somebody")
         return record.opening(tx, meeting.group_id, int(number), field) or Text("(the text was erased)")
 
-    blocks = unpack_reply(packed).blocks
+    blocks = unpack_reply(minutes.text if is_member else minutes.for_others).blocks
     return tuple(with_each(block.text, show) for block in blocks if isinstance(block, Paragraph))

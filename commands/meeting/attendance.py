@@ -21,7 +21,7 @@ from commands.meeting.running import leads
 from storage import meetings, notifications, record
 from storage.db.normalize import folded
 from storage.groups import people, seats
-from storage.meetings import Meeting, Presence
+from storage.meetings import Meeting, MeetingStatus, Presence
 from storage.session import Session
 
 ATTENDED: Final = "meeting.attended"
@@ -42,7 +42,7 @@ def come(call: Call[Session], command: Come) -> Reply:
     """Before it begins, people say whether they can come. From then on, that they are there, or were."""
     meeting, answer = command.meeting, command.answer
     may_come(call, meeting)
-    if meeting.state == meetings.PLANNED and answer is Answer.HERE:
+    if meeting.state == MeetingStatus.PLANNED and answer is Answer.HERE:
         raise Refusal(Text("This meeting has not begun."))
     must_be_names(call, command.who)
     replies = [_answer_for(call, meeting, answer, who) for who in command.who or (None,)]
@@ -51,7 +51,7 @@ def come(call: Call[Session], command: Come) -> Reply:
 
 def _answer_for(call: Call[Session], meeting: Meeting, answer: Answer, who: Named | None) -> Reply:
     tx, (number, name) = call.tx, who_is_meant(call, meeting, who)
-    if meeting.state == meetings.PLANNED:
+    if meeting.state == MeetingStatus.PLANNED:
         meetings.answer(tx, meeting, number, answer.value, None)
         notifications.wake_participants(tx, meeting.group_id, [number], call.at)
         return Reply(views.answered(meeting, answer, name))
@@ -140,7 +140,7 @@ def _must_speak_for_others(call: Call[Session], meeting: Meeting, answers: list[
     seat = call.seat_or_none
     if seat is not None and seat.acts_as.rank >= Role.FACILITATOR.rank:
         return
-    if meeting.state == meetings.PLANNED:
+    if meeting.state == MeetingStatus.PLANNED:
         raise not_allowed(Text("Only facilitators can answer for others."))
     if seat is None or not any(each.participant == seat.number and each.here_at for each in answers):
         raise not_allowed(Text("Say first that you are there."), *views.say_here(meeting))

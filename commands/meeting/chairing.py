@@ -46,7 +46,9 @@ def keep(call: Call[Session], command: Keep) -> Reply:
     may_change(call, command.meeting)
     meeting = command.meeting
     if not meeting.is_kept:
-        record.note(call, "meeting.kept", meetings.change(call.tx, meeting, call.at, is_kept=True))
+        meeting.is_kept = True
+        meetings.mark_changed(call.tx, meeting, call.at)
+        record.note(call, "meeting.kept", meeting)
     return Reply((State(Text("It takes place:"), meets(meeting, call.group.name)),))
 
 

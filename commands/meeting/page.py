@@ -20,7 +20,7 @@ from commands.meeting.minutes import minutes_for
 from commands.meeting.minutes_views import Minutes
 from storage import meetings
 from storage.groups import seats
-from storage.meetings import Meeting
+from storage.meetings import Meeting, MeetingStatus
 from storage.session import Session
 
 AHEAD = 3
@@ -30,7 +30,7 @@ AHEAD = 3
 def entry(call: Call[Session], meeting: Meeting, *, in_full: bool = False) -> Entry:
     """One that is over stands for its minutes. `in_full`: with what came of it, which long lists cannot afford."""
     listed = replace(views.entry(meeting, call.group.name), on=meeting.starts_at, kind=Text("Meeting"))
-    if meeting.state != meetings.ENDED:
+    if meeting.state != MeetingStatus.ENDED:
         return listed
     day = day_and_year(meeting.starts_at.astimezone(rules_of(call.group.zone)), call.reader.language)
     title = Text("Minutes of {day}", day=day)

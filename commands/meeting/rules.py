@@ -6,7 +6,7 @@ from datetime import datetime, timedelta
 from typing import Final
 
 from bot.moments.rhythm import Rhythm, following
-from storage.meetings import Meeting
+from storage.meetings import Meeting, MeetingStatus
 
 AHEAD: Final = timedelta(days=7)
 """So long before it begins, the channel has its agenda."""
@@ -25,14 +25,21 @@ def next_time(meeting: Meeting, zone: str, after: datetime) -> datetime | None:
     return following(Rhythm(meeting.rhythm), zone, max(after, meeting.starts_at), meeting.anchor)
 
 
+def find_automatic_end(meeting: Meeting) -> datetime | None:
+    """Return when a meeting ends if nobody adjourns it, or None if it has not begun."""
+    if meeting.began_at is None:
+        return None
+    return max(meeting.began_at, meeting.starts_at) + timedelta(minutes=meeting.lasts) + GRACE
+
+
 def next_step(meeting: Meeting) -> datetime | None:
     """When something happens to it, whatever people do. None: never again."""
     match meeting.state:
-        case "planned":
+        case MeetingStatus.PLANNED:
             return meeting.starts_at if meeting.is_posted else meeting.starts_at - AHEAD
-        case "running" if meeting.began_at is not None:
-            return max(meeting.began_at, meeting.starts_at) + timedelta(minutes=meeting.lasts) + GRACE
-        case "ended" if meeting.ended_at is not None and meeting.approved_at is None:
+        case MeetingStatus.RUNNING:
+            return find_automatic_end(meeting)
+        case MeetingStatus.ENDED if meeting.ended_at is not None and meeting.approved_at is None:
             return meeting.ended_at + OBJECTING
         case _:
             return None

@@ -19,7 +19,7 @@ from commands.meeting.running_views import Running
 from commands.meeting.speaking_order import floor_of
 from storage import meetings, record, speeches, topics
 from storage.groups import groups, seats
-from storage.meetings import Meeting
+from storage.meetings import Meeting, MeetingStatus
 from storage.rotas.turns import Holder, HolderState
 from storage.session import Session
 
@@ -28,15 +28,15 @@ LATE: Final = timedelta(minutes=5)
 
 
 def must_run(call: Call[Session], meeting: Meeting) -> None:
-    if meeting.state == meetings.PLANNED:
+    if meeting.state == MeetingStatus.PLANNED:
         raise Refusal(Text("This meeting has not begun."))
-    if meeting.state != meetings.RUNNING:
+    if meeting.state != MeetingStatus.RUNNING:
         raise _is_over(call, meeting)
 
 
 def _is_over(call: Call[Session], meeting: Meeting) -> Refusal:
     """Such as for the second of two facilitators who end it."""
-    if meeting.state == meetings.CANCELLED:
+    if meeting.state == MeetingStatus.CANCELLED:
         return Refusal(Text("This meeting was cancelled."))
     entry = record.latest_of_kind(call.tx, meeting.group_id, meeting.short, OVER)
     seat = seats.last_of(call.tx, meeting.group_id, entry.by) if entry and entry.by else None
@@ -71,7 +71,7 @@ def read_running(tx: Session, group: Group, meeting: Meeting) -> Running:
     known = topics.of_meeting(tx, meeting.id)
     topic = agenda.running(known)
     assert topic is not None, "the first one is taken at the beginning"
-    order = groups.profile(tx, group.id).speakers
+    order = groups.get_row(tx, group.id).speakers
     return Running(
         meeting=meeting,
         group=group.name,

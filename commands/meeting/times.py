@@ -101,7 +101,7 @@ def ask_members(call: Call[Session], command: Plan, times: Sequence[date]) -> Re
         link=command.link,
         lasts=command.lasts,
     )
-    meetings.keep_search(call.tx, search)
+    call.tx.add(search)
     return reply
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 from datetime import datetime, timedelta
-from typing import Any, Final
+from typing import Final
 
 from bot.feature import Call, MemberLeft
 from bot.frozen import frozen
@@ -89,8 +89,8 @@ def add_seat(
     seat_id = seats.take(
         call.tx, call.group.id, person_id, number, name, base_role, call.at,
         stakeholder_id=stakeholder.id if stakeholder else None, added_by=by.number if by else 0, pending=pending,
-        held_by=wish.held_by, moved_at=moved_at, arrival=arrival.value, namesake=namesake,
-        invitation=invitation.value, **described,
+        held_by=wish.held_by, moved_at=moved_at, arrival=arrival, namesake=namesake,
+        invitation=invitation, region=wish.region, affiliation=wish.affiliation,
     )  # fmt: skip
     if arrival is Arrival.INVITED:
         seats.note_namesakes(call.tx, call.group.id, name, number, call.at)
@@ -154,29 +154,36 @@ def confirm(call: Call[Session], seat: MemberSeat, arrival: Arrival) -> None:
 def ask(call: Call[Session], seat: MemberSeat, to: Stakeholder | None, role: Role) -> None:
     """A member wants another stakeholder group or role, and keeps what they have until a coordinator answers."""
     asked_id = to.id if to else seat.stakeholder_id
-    seats.change(call.tx, seat.id, asked_role=role.value, asked_id=asked_id, answered_at=None)
+    row = seats.get_row(call.tx, seat.id)
+    row.asked_role, row.asked_id, row.answered_at = role.value, asked_id, None
     facts: dict[str, Canonical] = {"stakeholder": to.name if to else seat.stakeholder, "role": role.value}
     add_entry(call, "member.asked", seat.number, facts)
 
 
 def answer(call: Call[Session], seat: MemberSeat, *, agreed: bool) -> None:
     """To what they asked for."""
-    new: dict[str, Any] = {"asked_role": "", "asked_id": None, "answered_at": call.at}
-    if agreed:
-        new["stakeholder_id"] = seat.asked_id
     if agreed and Role(seat.asked_role).rank > seat.role.rank:
         offices.change_office(call, seat, Position(Role(seat.asked_role)))
+    row = seats.edit_voter(call.tx, seat.id, call.at)
+    row.asked_role, row.asked_id, row.answered_at = "", None, call.at
+    if agreed:
+        row.stakeholder_id = seat.asked_id
     if agreed and seat.stakeholder_id not in (None, seat.asked_id):
-        new["moved_at"] = call.at
-    seats.update_voter(call.tx, seat.id, call.at, **new)
+        row.moved_at = call.at
     add_entry(call, "member.answered", seat.number, {"state": "agreed" if agreed else "declined"})
 
 
 def move(
-    call: Call[Session], seat: MemberSeat, to: Stakeholder, *, pending: bool = False, **more: Any
+    call: Call[Session],
+    seat: MemberSeat,
+    to: Stakeholder,
+    *,
+    pending: bool = False,
+    moved_at: datetime | None = None,
 ) -> None:
     """To another stakeholder group, or to the first one."""
-    seats.update_voter(call.tx, seat.id, call.at, stakeholder_id=to.id, pending=pending, **more)
+    row = seats.edit_voter(call.tx, seat.id, call.at)
+    row.stakeholder_id, row.pending, row.moved_at = to.id, pending, moved_at or row.moved_at
     add_entry(
         call, "member.moved", seat.number, {"from": seat.stakeholder, "to": to.name, "state": _state(pending)}
     )
@@ -185,12 +192,12 @@ def move(
 def give_role(call: Call[Session], seat: MemberSeat, wanted: Position) -> None:
     """Another role, or another term. Staff, who do not vote, speak for no stakeholder group. Raises Refusal."""
     offices.change_office(call, seat, wanted)
-    new: dict[str, Any] = {} if wanted.votes else {"stakeholder_id": None, "asked_role": "", "asked_id": None}
+    if not wanted.votes:
+        row = seats.edit_voter(call.tx, seat.id, call.at)
+        row.stakeholder_id, row.asked_role, row.asked_id = None, "", None
     if seat.person_id != call.person.id:
-        new["answered_at"] = call.at
+        seats.get_row(call.tx, seat.id).answered_at = call.at
         notifications.wake(call.tx, seat.person_id, call.at)
-    if new:
-        seats.update_voter(call.tx, seat.id, call.at, **new)
 
 
 def must_have_room(call: Call[Session], coming: Iterable[tuple[MemberSeat | None, WantedSeat]]) -> None:
@@ -221,7 +228,8 @@ def require_can_describe(call: Call[Session], seat: MemberSeat, new: Mapping[str
 def describe(call: Call[Session], seat: MemberSeat, new: Mapping[str, str]) -> None:
     if new:
         require_can_describe(call, seat, new)
-        seats.update_voter(call.tx, seat.id, call.at, **new)
+        row = seats.edit_voter(call.tx, seat.id, call.at)
+        row.region, row.affiliation = new.get("region", row.region), new.get("affiliation", row.affiliation)
         add_entry(call, "member.described", seat.number, personal=new)
 
 

@@ -95,7 +95,7 @@ def crowd(tx: Session, group_id: int, stage: Stage, at: datetime) -> int:
     joined = seats.joined_since(tx, group_id, at - DAY)
     if joined < max(CROWD, (seats.count(tx, group_id) - joined) // SHARE):
         return 0
-    until = groups.profile(tx, group_id).crowd_until
+    until = groups.get_row(tx, group_id).crowd_until
     return 0 if until is not None and at < until else joined
 
 
@@ -112,7 +112,7 @@ def confirm(call: Call[Session], command: Confirm) -> Reply:
     if seat.is_present and seat.is_new(call.at) and not (command.decline or seat.asked_role):
         return _let_in(call, seat)  # A coordinator knows them: they are no new member any more.
     if seat.namesake and command.decline:
-        seats.change(call.tx, seat.id, namesake=0)
+        seats.get_row(call.tx, seat.id).namesake = 0
         return views.somebody_else(seat.name)
     if not seat.asked_role:
         raise Refusal(member_views.is_member(seat))
@@ -195,7 +195,7 @@ def admit(call: Call[Session], command: Admit) -> Reply:
     for seat in coming:
         changes.confirm(call, seat, Arrival.JOINED)
         notifications.wake(call.tx, seat.person_id, call.at)
-    groups.change(call.tx, call.group.id, crowd_until=call.at + DAY)
+    groups.get_row(call.tx, call.group.id).crowd_until = call.at + DAY
     call.emit(MembersChanged(tuple(seat.number for seat in coming)))
     for seat in coming:
         joining.let_in(call, links.accounts(call.tx, seat.person_id))

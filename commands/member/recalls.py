@@ -242,7 +242,8 @@ def _reinstate(call: Call[Session], seat: MemberSeat) -> None:
     if seat.pending:
         seats.let_in(call.tx, seat, Arrival.LET_IN, call.at)
     seats.give_back(call.tx, seat.id)
-    seats.change(call.tx, seat.id, held_by="", lost_role=False, gone_at=None)
+    row = seats.get_row(call.tx, seat.id)
+    row.held_by, row.lost_role, row.gone_at = "", False, None
     about = record.NewThing(seat.group_id, f"#{seat.number}")
     record.note(call, "member.returned", about, {"participant": seat.number}, by=None)
 

@@ -12,11 +12,11 @@ from bot.commands import Need
 from bot.people import Group
 from bot.text import Bold, Link, Plural, Text, Words, verbatim
 from bot.text.phrases import labelled, lines, marked, said, who
-from commands.objection.commands import Kind, Opinion, Resolution, State
+from commands.objection.commands import Kind, Opinion, Resolution
 from commands.objection.views import says
 from commands.poll.api.voting import ask_members, author, poll_button
 from storage.polls.comments import HiddenComments, WaitingText
-from storage.polls.objections import Objection
+from storage.polls.objections import Objection, State
 from storage.polls.polls import Poll
 
 OPINIONS = {

@@ -20,12 +20,12 @@ from bot.text import Text, verbatim
 from bot.text.phrases import who
 from commands.objection import comment_views as views
 from commands.objection import guards, offered
-from commands.objection.commands import ORGANISATION, Answer, Hide, Kind, List, State
+from commands.objection.commands import ORGANISATION, Answer, Hide, Kind, List
 from commands.objection.parts import which_part
 from commands.poll.api import voting
 from storage import news, notices, notifications, outbox, record
 from storage.polls import comments, objections, polls
-from storage.polls.objections import Objection
+from storage.polls.objections import Objection, State
 from storage.polls.polls import Poll
 from storage.session import Session
 
@@ -184,8 +184,7 @@ def show_again(call: Call[Session], before: Mapping[str, Any]) -> Reply:
     tx, comment = call.tx, objections.by_key(call.tx, call.group.id, before["comment"])
     assert comment is not None, "a comment is never deleted"
     for objection_id, state in before["states"]:
-        objections.overrule(tx, objection_id, 0, 0)
-        objections.move(tx, objection_id, state)
+        objections.restore(tx, objection_id, State(state))
     record.note(call, "objection.restored", comment)
     outbox.refresh_cards(tx, "poll card", comment.poll_key.partition(".")[0])
     notices.take_back(tx, comment.group_id, before["seq"], call.at)

@@ -7,12 +7,12 @@ from bot.people import Role
 from bot.refusals import Refusal, not_allowed
 from bot.text import At, Bold, Text, When, phrases
 from commands.objection import nameless, views
-from commands.objection.commands import LIVE, Kind, State
+from commands.objection.commands import LIVE, Kind
 from commands.poll.api.results import declaring
 from commands.poll.api.voting import guests
 from storage.groups import seats
 from storage.polls import elections, objections, pending_outcomes, polls
-from storage.polls.objections import Objection
+from storage.polls.objections import Objection, State
 from storage.polls.polls import Poll, is_letter
 from storage.session import Session
 

@@ -17,13 +17,13 @@ from bot.reports import Item, MinutesLine, ReportContext, Share
 from bot.text import Text, Words
 from commands.objection import comment_views, effects, guards, nameless, offered, views
 from commands.objection import comments as comment_lists
-from commands.objection.commands import LIVE, Kind, Resolution, Show, State
+from commands.objection.commands import LIVE, Kind, Resolution, Show
 from commands.poll.api.voting import author, guests
 from storage import record
 from storage.db.normalize import matching
 from storage.groups import seats
 from storage.polls import comments, objections, polls
-from storage.polls.objections import Objection, Supporter
+from storage.polls.objections import Objection, State, Supporter
 from storage.polls.polls import Poll
 from storage.session import Session
 

@@ -11,11 +11,12 @@ from bot.feature import Call
 from bot.refusals import Refusal
 from bot.text import Text
 from commands.objection import comments, guards
-from commands.objection.commands import TEXT, Confirm, Kind, State
+from commands.objection.commands import TEXT, Confirm, Kind
 from commands.poll.api.voting import CommentMailed, guests
 from storage import notifications, outbox, record
 from storage.db import numbers
 from storage.polls import objections
+from storage.polls.objections import ObjectionRow, State
 from storage.session import Session
 
 MAILED: Final = "objection.mailed"
@@ -43,11 +44,21 @@ def add(call: Call[Session], event: CommentMailed) -> None:
         seq = record.note(
             call, MAILED, record.NewThing(poll.group_id, f"O-{number}"), facts, by=participant, text=text
         )
-        objections.add(
-            tx, key=call.key(), group_id=poll.group_id, poll_id=poll.id, number=number, kind=Kind.COMMENT,
-            state=State.OPEN, raised_by=participant, raised_at=call.at, text_seq=seq, stakeholder="",
-            heard_at=event.post, unconfirmed=True, was_asked_for=poll.asks_everybody,
-        )  # fmt: skip
+        row = ObjectionRow(
+            key=call.key(),
+            group_id=poll.group_id,
+            poll_id=poll.id,
+            number=number,
+            kind=Kind.COMMENT,
+            raised_by=participant,
+            raised_at=call.at,
+            text_seq=seq,
+            stakeholder="",
+            heard_at=event.post,
+            unconfirmed=True,
+            was_asked_for=poll.asks_everybody,
+        )
+        tx.add(row)
     outbox.refresh_cards(tx, "poll card", poll.key)
     notifications.wake_participants(tx, poll.group_id, {poll.opener}, call.at)
 

@@ -9,8 +9,8 @@ from bot.feature import Call, passes
 from bot.people import Role
 from bot.text import Text
 from commands.objection import guards, views, wordings
-from commands.objection.commands import LIVE, State
-from storage.polls.objections import Objection
+from commands.objection.commands import LIVE
+from storage.polls.objections import Objection, State
 from storage.session import Session
 
 

@@ -11,9 +11,9 @@ from bot.commands import Need
 from bot.offers import VOTE
 from bot.text import Bold, Code, Plural, Text, Usual, Words, listing, verbatim
 from bot.text.phrases import labelled, lines, said, who
-from commands.objection.commands import Kind, Resolution, State
+from commands.objection.commands import Kind, Resolution
 from commands.poll.api.voting import author, poll_button
-from storage.polls.objections import Objection
+from storage.polls.objections import Objection, State
 from storage.polls.polls import Poll
 
 SHOWN = 3

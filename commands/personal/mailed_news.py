@@ -25,7 +25,7 @@ from storage.session import Session
 
 def of_person(registry: Registry[Session], tx: Session, box: Mailbox, at: datetime) -> list[News]:
     """What happened lately in their groups since they joined, the oldest first, and the week last."""
-    if not box.by_mail or people.is_by_mail(tx, box.person_id) is None:
+    if not box.by_mail or not people.is_by_mail(tx, box.person_id):
         return []
     found: list[News] = []
     for mine in groups.groups_of(tx, box.person_id):

@@ -68,7 +68,7 @@ def _had_too_few(outcome: Outcome) -> bool:
 def to_vote_on(context: ReportContext[Session]) -> Iterable[Item]:
     """A member reads of those alone on which they can still vote."""
     member = None if context.coordinates else context.person
-    for poll in reversed(polls.listed(context.tx, context.group.id, State.OPEN.value, member, MOST)):
+    for poll in reversed(polls.listed(context.tx, context.group.id, State.OPEN, member, MOST)):
         is_done = (poll.asks_everybody and poll.method != Method.NAMES) or (
             member is not None and (poll.place is None or poll.voted)
         )
@@ -161,7 +161,7 @@ def _counted_as(outcome: Outcome) -> Result | None:
 
 def coming(context: ReportContext[Session]) -> Iterable[Item]:
     """Polls that open; and to coordinators, stakeholder groups that are silent."""
-    for poll in reversed(polls.listed(context.tx, context.group.id, State.SCHEDULED.value, None, MOST)):
+    for poll in reversed(polls.listed(context.tx, context.group.id, State.SCHEDULED, None, MOST)):
         if poll.opens_at <= context.until and not poll.is_check_in:
             text = Text("Opens {opens}.", opens=When(poll.opens_at))
             yield Item(poll.opens_at, text, title=poll.question)

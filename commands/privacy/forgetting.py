@@ -50,7 +50,7 @@ def sweep(call: Call[Session], command: Sweep) -> Reply:
             forgetting.drop(tx, each.person_id)  # The setting is gone, the clock was wrong, or they are back.
         elif at - each.counted_at >= _NEARLY_A_DAY:
             unwarned += not each.is_warned
-            _count_day(call, each.model_copy(update={"days": each.days + 1, "counted_at": at}))
+            _count_day(call, each)
     if unwarned:
         log.warning(
             "not erased, since no warning has reached them: %d", unwarned, extra={"action": "not_warned"}
@@ -66,10 +66,10 @@ def sweep(call: Call[Session], command: Sweep) -> Reply:
 def _count_day(call: Call[Session], state: Forgetting) -> None:
     box = news.mailbox(call.tx, state.person_id)
     has_bounced = box is not None and box.refused_at is not None and box.refused_at >= state.at
+    state.days, state.counted_at = state.days + 1, call.at
     if state.days < NOTICE:
-        forgetting.keep(call.tx, state)
-    elif state.is_warned and not has_bounced:
-        forgetting.keep(call.tx, state)
+        return
+    if state.is_warned and not has_bounced:
         outbox.add_timer(call.tx, Forget.path, str(state.person_id), call.at)
     else:
         _warn(call, state.person_id)
@@ -153,8 +153,7 @@ def warned(call: Call[Session], command: Warned) -> Reply:
     """The days count from now."""
     state = forgetting.of_person(call.tx, int(command.person))
     if state is not None and not state.is_kept:
-        arrived = {"is_warned": True, "days": 0, "counted_at": call.at}
-        forgetting.keep(call.tx, state.model_copy(update=arrived))
+        state.is_warned, state.days, state.counted_at = True, 0, call.at
     return Reply(())
 
 

@@ -123,7 +123,7 @@ def _need(call: Call[Session], request: OwnRequest) -> Need | None:
     is_recent, asks = request.changed_at > at - _get_new_window(call), request.asker_id == group_id
     # Who has no chat sees no card.
     is_offered = state == Status.OFFERED and request.changed_at > at - NEW_WINDOW
-    is_offered = is_offered and bool(people.is_by_mail(tx, call.person.id or 0))
+    is_offered = is_offered and people.is_by_mail(tx, call.person.id or 0)
     presses = state in (Status.WAITING, Status.DISPUTED) or request.due_at <= at + NEAR
     owes = request.owes_answer and request.holder_id == group_id and state != Status.CONSIDERED and presses
     judges, waits = asks and state == Status.ANSWERED, asks and request.is_late(at)

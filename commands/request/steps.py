@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 from datetime import datetime
-from typing import Any
+from typing import Any, TypedDict, Unpack
 
 from bot.blocks import Button
 from bot.commands import Command
@@ -16,7 +16,7 @@ from commands.request.rules import Kind, next_reminder
 from storage import family, news, notifications, outbox, record, requests
 from storage.db.numbers import next_number
 from storage.groups import groups, page, people, seats
-from storage.requests import Request, Side, SideBase, Status, Step
+from storage.requests import Request, RequestRow, Side, SideBase, SideRow, Status, Step
 from storage.session import Session
 
 OFFER, ANSWER = "request offer", "request answer"
@@ -24,17 +24,36 @@ OFFER, ANSWER = "request offer", "request answer"
 UNDONE = "request.undone"
 
 
-def add_side(call: Call[Session], request_id: int, group_id: int, from_id: int, **values: bool) -> None:
+class RequestChanges(TypedDict, total=False):
+    """The values of a request that a step can change."""
+
+    state: Status
+    holder_id: int
+    taken_by: int
+    due_at: datetime
+
+
+def add_side(
+    call: Call[Session],
+    request_id: int,
+    group_id: int,
+    from_id: int,
+    *,
+    is_advice: bool = False,
+    is_unknown: bool = False,
+) -> None:
     """The group is on the request from now on. If it was before, it keeps its number."""
     tx = call.tx
     people.lock(tx, group_id)
-    earlier = next((side for side in requests.sides(tx, request_id) if side.group_id == group_id), None)
-    number = earlier.number if earlier else next_number(tx, group_id, "request")
-    side = SideBase(
-        request_id=request_id, group_id=group_id, number=number, from_id=from_id, changed_at=call.at,
-        since=earlier.since if earlier else call.at,
-    )  # fmt: skip
-    requests.save_side(tx, side, **values)
+    side = tx.get(SideRow, (request_id, group_id))
+    if side is None:
+        number = next_number(tx, group_id, "request")
+        side = SideRow(
+            request_id=request_id, group_id=group_id, number=number, from_id=from_id, since=call.at
+        )
+    side.from_id, side.is_advice, side.is_unknown = from_id, is_advice, is_unknown
+    side.left_at, side.is_open, side.changed_at = 0, True, call.at
+    tx.add(side)
 
 
 def offer(call: Call[Session], request: Request) -> None:
@@ -50,19 +69,30 @@ def offer(call: Call[Session], request: Request) -> None:
 
 
 def take(
-    call: Call[Session], request: Request, kind: Kind, *, text: str = "", poll_key: str = "",
-    leaving: Iterable[int] = (), **changes: Any,
-) -> Request:  # fmt: skip
+    call: Call[Session],
+    request: Request,
+    kind: Kind,
+    *,
+    text: str = "",
+    poll_key: str = "",
+    leaving: Iterable[int] = (),
+    **changes: Unpack[RequestChanges],
+) -> Request:
     """The group that has `request` takes a step. `changes`: new values of the request. `leaving`: groups for which this
     is the last step. Returns the request as it is then."""
     tx, group_id, gone = call.tx, request.group_id, set(leaving)
-    now = request.model_copy(update=changes)
-    requests.change(tx, now)
+    now = _update_request(tx, request, changes)
     step = Step(
-        request_id=request.id, group_id=group_id, kind=kind.value, to_id=now.holder_id, text=text,
-        poll_key=poll_key, due_at=now.due_at, at=call.at,
-    )  # fmt: skip
-    step_id = requests.add_step(tx, step)
+        request_id=request.id,
+        group_id=group_id,
+        kind=kind.value,
+        to_id=now.holder_id,
+        text=text,
+        poll_key=poll_key,
+        due_at=now.due_at,
+        at=call.at,
+    )
+    step_id = tx.save(step).id
     facts: dict[str, Canonical] = {"state": now.state, "due": chain.stamp(now.due_at)}
     if said := request.text if kind in (Kind.ASKED, Kind.OFFERED) else text:
         facts["text"] = said
@@ -70,11 +100,10 @@ def take(
         if side.left_at:
             continue
         is_own, leaves = side.group_id == group_id, side.group_id in gone
-        is_unknown = side.is_unknown and not (is_own and kind is not Kind.DECLINED)
-        requests.save_side(
-            tx, side, left_at=step_id if leaves else 0, is_open=not leaves and not now.is_over,
-            changed_at=call.at, is_unknown=is_unknown,
-        )  # fmt: skip
+        row = tx.get_one(SideRow, (request.id, side.group_id))
+        row.is_unknown = side.is_unknown and not (is_own and kind is not Kind.DECLINED)
+        row.left_at, row.is_open = step_id if leaves else 0, not leaves and not now.is_over
+        row.changed_at = call.at
         _enter(call, side, side.group_id if kind is Kind.LAPSED else group_id, f"request.{kind}", facts)
         only_looks = now.state == Status.OFFERED and side.group_id != request.asker_id
         is_within = request.holder_id == request.asker_id  # One of its own members has taken it.
@@ -85,6 +114,12 @@ def take(
         for home in groups.homes(tx, request.asker_id):
             outbox.post_card(tx, ANSWER, f"{request.key}/{step_id}", home, call.at)
     return _follow_up(call, now)
+
+
+def _update_request(tx: Session, request: Request, changes: RequestChanges) -> Request:
+    """Save changes to a request and return a new view of it. The given view keeps its values."""
+    tx.get_one(RequestRow, request.id).sqlmodel_update(dict(changes))
+    return request.model_copy(update=changes)
 
 
 def _enter(call: Call[Session], side: Side, by: int, kind: str, facts: Mapping[str, Canonical]) -> None:
@@ -134,7 +169,11 @@ def remind(call: Call[Session], request: Request) -> None:
 def snapshot(tx: Session, request: Request) -> dict[str, Any]:
     """What `restore` needs, taken before a step."""
     sides = [side.model_dump(include=set(SideBase.model_fields)) for side in requests.sides(tx, request.id)]
-    return {"key": request.key, "values": request.model_dump(include={*requests.CHANGING}), "sides": sides}
+    return {
+        "key": request.key,
+        "values": request.model_dump(include=set(RequestChanges.__optional_keys__)),
+        "sides": sides,
+    }
 
 
 def undo_button(
@@ -149,21 +188,21 @@ def restore(call: Call[Session], before: Mapping[str, Any]) -> Request:
     tx, request = call.tx, requests.by_key(call.tx, call.group.id, before["key"])
     if request is None or requests.steps(tx, request.id)[-1].id != before["step"]:
         raise changed_since()
-    earlier = {each["group_id"]: SideBase(**_with_moments(each)) for each in before["sides"]}
+    earlier = {each["group_id"]: SideRow.model_validate(each) for each in before["sides"]}
     for side in requests.sides(tx, request.id):
         if side.left_at in (0, before["step"]):
             _enter(call, side, call.group.id, UNDONE, {})
         if side.group_id in earlier:
-            requests.save_side(tx, earlier[side.group_id])
+            tx.merge(earlier[side.group_id])
         else:
-            requests.remove_side(tx, request.id, side.group_id)
-    requests.remove_step(tx, before["step"])
+            tx.delete(tx.get_one(SideRow, (request.id, side.group_id)))
+    tx.delete(tx.get_one(Step, before["step"]))
     outbox.refresh_cards(tx, ANSWER, f"{request.key}/{before['step']}")
-    request = request.model_copy(update=_with_moments(before["values"]))
-    requests.change(tx, request)
-    return _follow_up(call, request)
-
-
-def _with_moments(values: Mapping[str, Any]) -> dict[str, Any]:
-    moments = values.keys() & {"due_at", "since", "changed_at"}
-    return {**values, **{name: datetime.fromisoformat(values[name]) for name in moments}}
+    values = before["values"]
+    changes = RequestChanges(
+        state=Status(values["state"]),
+        holder_id=values["holder_id"],
+        taken_by=values["taken_by"],
+        due_at=datetime.fromisoformat(values["due_at"]),
+    )
+    return _follow_up(call, _update_request(tx, request, changes))

@@ -83,7 +83,8 @@ def override(call: Call[Session], command: Override) -> Reply:
     else:
         cancel_timers(call, turn)
         outbox.cancel_timers(tx, "rota finish", turn.key)
-        turns.change(tx, turn.id, at, state=State.SKIPPED, deputy=0)
+        row = turns.to_change(tx, turn.id, at)
+        row.state, row.deputy = State.SKIPPED, 0
     notifications.wake_participants(tx, turn.group_id, {*was, now} - {call.seat.number}, at)
     if turn.state == State.RUNNING:
         update_roles(call, turn.group_id)

@@ -22,7 +22,7 @@ from storage.groups import people
 from storage.rotas import pools, rotas, turns
 from storage.rotas.pools import Member, Participant
 from storage.rotas.rotas import Rota
-from storage.rotas.turns import HolderState, State, Turn
+from storage.rotas.turns import HolderState, State, Turn, TurnRow
 from storage.session import Session
 
 WRITTEN_AHEAD, MOST_AHEAD = 6, 60
@@ -144,10 +144,18 @@ def _write_dates(call: Call[Session], rota: Rota) -> None:
         if starts is None:
             return
         key, number = call.key(), numbers.next_number(tx, rota.group_id, "turn")
-        turns.add(
-            tx, key=key, group_id=rota.group_id, rota_id=rota.id, number=number, starts_at=starts,
-            ends_at=following(rhythm, zone, starts, rota.anchor) or starts + DAY, changed_at=call.at,
-        )  # fmt: skip
+        ends_at = following(rhythm, zone, starts, rota.anchor) or starts + DAY
+        tx.add(
+            TurnRow(
+                key=key,
+                group_id=rota.group_id,
+                rota_id=rota.id,
+                number=number,
+                starts_at=starts,
+                ends_at=ends_at,
+                changed_at=call.at,
+            )
+        )
         outbox.add_timer(tx, "rota start", key, starts)
         if starts - ASKED > call.at:
             outbox.add_timer(tx, "rota ask", key, starts - ASKED)
@@ -179,7 +187,7 @@ def cancel_timers(call: Call[Session], turn: Turn) -> None:
 def fix_holders(call: Call[Session], turn: Turn) -> None:
     """The turn stays with those who have it, though they would be asked later."""
     if turn.state == State.PLANNED:
-        turns.change(call.tx, turn.id, call.at, state=State.GIVEN)
+        turns.to_change(call.tx, turn.id, call.at).state = State.GIVEN
 
 
 # People
@@ -217,12 +225,12 @@ def _assign(call: Call[Session], turn: Turn, new: Assignment) -> None:
     for holder in added:
         turns.hold(tx, turn, holder, HolderState.ASKED, at)
     if turn.deputy != new.deputy:
-        turns.change(tx, turn.id, at, deputy=new.deputy)
+        turns.to_change(tx, turn.id, at).deputy = new.deputy
     if not is_asked:
         return
     to_tell = [holder.number for holder in added]
     if is_planned:
-        turns.change(tx, turn.id, at, state=State.GIVEN)
+        turns.to_change(tx, turn.id, at).state = State.GIVEN
     if is_planned or to_tell:
         facts: dict[str, Canonical] = {"starts": chain.stamp(turn.starts_at), "holders": list(now)}
         record.note(call, "turn.given", turn, {**facts, "deputy": new.deputy}, by=None)
@@ -246,7 +254,7 @@ def _choose_backup(call: Call[Session], state: RotationState, turn: Turn) -> int
     """The backup of a running turn, another one where the first cannot; 0 for nobody."""
     (new,) = state.planned([replace(state.known(turn), starts=call.at)])
     if new.deputy != turn.deputy:
-        turns.change(call.tx, turn.id, call.at, deputy=new.deputy)
+        turns.to_change(call.tx, turn.id, call.at).deputy = new.deputy
     return new.deputy
 
 

@@ -80,9 +80,7 @@ def _describe(token: Token, now: datetime) -> Text:
         if token.last_used_at
         else Text("Never used.")
     )
-    return Text(
-        "{scope}. {expiry} {use}", scope=SCOPE_LABELS[TokenScope(token.scope)], expiry=expiry, use=use
-    )
+    return Text("{scope}. {expiry} {use}", scope=SCOPE_LABELS[token.scope], expiry=expiry, use=use)
 
 
 def revoke(call: Call[Session], command: Revoke) -> Reply:

@@ -58,7 +58,7 @@ def add(call: Call[Session], command: Add) -> Reply:
         owner_number=call.seat.number,
     )
     secret = SECRET_PREFIX + b64encode(sha256((call.key() + call.key()).encode()).digest()).decode()
-    webhooks.add(tx, webhook)
+    tx.add(webhook)
     web.keep_secret(tx, webhook.key, f"{command.url} {secret}")
     record.append(tx, group.id, "webhook.added", call.at, by=call.seat.number, facts={"host": host})
     for home in groups.homes(tx, group.id):

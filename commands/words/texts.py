@@ -69,7 +69,8 @@ def set_back(call: Call[Session], step: Mapping[str, Any]) -> Reply:
 
 def _save(call: Call[Session], before: OwnTexts, texts: OwnTexts) -> Reply:
     tx, group = call.tx, call.group
-    groups.change(tx, group.id, **texts._asdict())
+    row = groups.get_row(tx, group.id)
+    row.terms, row.proposal_question, row.member_question = texts
     changed = {name: new for name, old, new in zip(_PARAMETERS, before, texts, strict=True) if new != old}
     record.append(tx, group.id, "words.set", call.at, by=call.seat.number, facts=changed)
     if "terms" in changed:

@@ -1,15 +1,15 @@
-"""Short numbers that people type: `P-1`, `D-4`. Counted per group and kind, never reused. `P-7.5` is part of `P-7`."""
+"""Counters for short ids such as `P-1` and `D-4`. Each group has one for each kind, and numbers are never reused."""
 
-import sqlalchemy as sa
 from sqlmodel import Field
 
 from storage.db.base import KeptText, Model, table
-from storage.db.prepared import Prepared, upsert
-from storage.db.transaction import Transaction
+from storage.db.session import Session
+
+HUNDRED, ROOM = 100, 50
 
 
 class NumberRow(Model, table=True):
-    """The last number given to a thing of this kind in this group."""
+    """The last number given to an entity of one kind in one group."""
 
     __tablename__ = "number"
 
@@ -20,28 +20,26 @@ class NumberRow(Model, table=True):
 
 NUMBER = table(NumberRow)
 
-_LAST = Prepared(
-    sa.select(NUMBER.c.last).where(
-        NUMBER.c.group_id == sa.bindparam("group", type_=sa.Integer),
-        NUMBER.c.kind == sa.bindparam("kind", type_=sa.String),
-    ),
-    int,
-)
-_GIVE = upsert(NumberRow, ("group_id", "kind"), "last")
+
+def _get_counter(session: Session, group_id: int, kind: str) -> NumberRow:
+    counter = session.get(NumberRow, (group_id, kind))
+    if counter is None:
+        counter = NumberRow(group_id=group_id, kind=kind, last=0)
+        session.add(counter)
+    return counter
 
 
-HUNDRED, ROOM = 100, 50
+def skip(session: Session, group_id: int, kind: str) -> None:
+    """Advance a counter to the next hundred, skipping at least `ROOM` numbers.
+
+    After a restore, numbers may be in use that the backup does not know.
+    """
+    counter = _get_counter(session, group_id, kind)
+    counter.last = ((counter.last + ROOM) // HUNDRED + 1) * HUNDRED
 
 
-def skip(tx: Transaction, group_id: int, kind: str) -> None:
-    """Numbers begin anew at the next hundred: some may have been given that we know nothing of, but not more than
-    `ROOM`."""
-    last = tx.row(_LAST, group=group_id, kind=kind) or 0
-    tx.write(_GIVE, group_id=group_id, kind=kind, last=((last + ROOM) // HUNDRED + 1) * HUNDRED)
-
-
-def next_number(tx: Transaction, group_id: int, kind: str) -> int:
-    """The next number of this kind in this group, from 1. The caller holds the group's row."""
-    number = (tx.row(_LAST, group=group_id, kind=kind) or 0) + 1
-    tx.write(_GIVE, group_id=group_id, kind=kind, last=number)
-    return number
+def next_number(session: Session, group_id: int, kind: str) -> int:
+    """Allocate the next number of a kind, starting at 1. The caller must hold the group's lock."""
+    counter = _get_counter(session, group_id, kind)
+    counter.last += 1
+    return counter.last

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from enum import StrEnum
 
+from sqlalchemy.exc import DBAPIError
+
 from bot.ports import Unavailable
 from bot.text import Text
 
@@ -80,6 +82,7 @@ _SIGNS = (
 
 def trouble_of(fault: BaseException) -> StorageTrouble | None:
     """The trouble behind a driver's exception, if it is one that an operator can mend."""
+    fault = _unwrapped(fault)
     module = type(fault).__module__.partition(".")[0]
     if module not in ("sqlite3", "psycopg", "sqlalchemy"):
         return None
@@ -99,13 +102,19 @@ def trouble_of(fault: BaseException) -> StorageTrouble | None:
     return None
 
 
+def _unwrapped(fault: BaseException) -> BaseException:
+    """Return the driver's own exception, if SQLAlchemy has wrapped one."""
+    return (fault.orig or fault) if isinstance(fault, DBAPIError) else fault
+
+
 def of_driver(fault: BaseException) -> bool:
-    return type(fault).__module__.startswith("psycopg")
+    return type(_unwrapped(fault)).__module__.startswith("psycopg")
 
 
 def try_again(fault: BaseException) -> bool:
     """PostgreSQL asks for the same transaction once more (serialisation failure, deadlock), another
     instance was first with the same row, or the connection broke and a new one may do."""
+    fault = _unwrapped(fault)
     state = getattr(fault, "sqlstate", None)
     return of_driver(fault) and (
         state in ("40001", "40P01", "57P01", "23505")

@@ -1,10 +1,10 @@
-"""Alternates: who takes somebody's place in polls when that person steps aside or is away.
+"""Alternates, who vote for a member who is recused or away.
 
-A row is never deleted. It gets an end. It says who shall stand in; whether they can, in one poll, is looked
-at when it matters (`storage.polls.alternates`).
+Rows are ended, never deleted. Whether an alternate can act in a given poll is decided in `storage.polls.alternates`.
 """
 
 from datetime import datetime
+from typing import Any
 
 import sqlalchemy as sa
 from sqlmodel import Field
@@ -12,15 +12,15 @@ from sqlmodel import Field
 from bot.frozen import frozen
 from bot.text import Text
 from storage.db.base import Model, moment, personal, table
-from storage.db.prepared import Statement, insert, update
-from storage.db.query import row, rows
-from storage.db.transaction import Transaction
+from storage.db.session import Session
 from storage.groups.tables import SEAT
 
 
 class AlternateRow(Model, table=True):
-    """`seat_id` asked `alternate_id` to stand in. A seat has one alternate at a time, who is the alternate of nobody
-    else."""
+    """A request from the member `seat_id` to the member `alternate_id` to be their alternate.
+
+    A member has one alternate at a time, and is the alternate of at most one member.
+    """
 
     __tablename__ = "alternate"
     __table_args__ = (
@@ -33,7 +33,7 @@ class AlternateRow(Model, table=True):
         ),
     )
 
-    id: int | None = Field(default=None, primary_key=True)
+    id: int = Field(default=None, primary_key=True)
     seat_id: int = personal(Text("substitutes"), kept=True, foreign_key="seat.id")
     alternate_id: int = personal(kept=True, foreign_key="seat.id", index=True)
     asked_at: datetime = moment()
@@ -46,53 +46,61 @@ ALTERNATE = table(AlternateRow)
 
 @frozen
 class Alternate:
-    """Somebody who was asked to stand in for a seat, or does (`accepted_at`). `stale`: one of the two gave up
-    the seat that this was about."""
+    """A requested or accepted alternate, with both names. It is `stale` if either membership has ended."""
 
     id: int
     group_id: int
     participant: int
-    """Who asked."""
+    """The member who asked."""
     name: str
     alternate_id: int
-    """The seat of the person who was asked."""
+    """The membership of the person who was asked."""
     alternate_name: str
     accepted_at: datetime | None
     stale: bool
 
 
-_holder, _other = SEAT.alias("holder"), SEAT.alias("other")
-_both_sit = _holder.c.until.is_(None) & _other.c.until.is_(None)
-_alternates = (
+_HOLDER, _OTHER = SEAT.alias("holder"), SEAT.alias("other")
+_BOTH_CURRENT = _HOLDER.c.until.is_(None) & _OTHER.c.until.is_(None)
+_ALTERNATES = (
     sa.select(
-        ALTERNATE.c.id, _holder.c.group_id, _holder.c.number, _holder.c.name, _other.c.id, _other.c.name,
-        ALTERNATE.c.accepted_at, ~_both_sit,
+        ALTERNATE.c.id,
+        _HOLDER.c.group_id,
+        _HOLDER.c.number,
+        _HOLDER.c.name,
+        _OTHER.c.id,
+        _OTHER.c.name,
+        ALTERNATE.c.accepted_at,
+        ~_BOTH_CURRENT,
     )
-    .join_from(ALTERNATE, _holder, _holder.c.id == ALTERNATE.c.seat_id)
-    .join(_other, _other.c.id == ALTERNATE.c.alternate_id)
+    .join_from(ALTERNATE, _HOLDER, _HOLDER.c.id == ALTERNATE.c.seat_id)
+    .join(_OTHER, _OTHER.c.id == ALTERNATE.c.alternate_id)
     .where(ALTERNATE.c.ended_at.is_(None))
-)  # fmt: skip
+)
 
 
-@row(Alternate)
-def of(seat_id: int) -> Statement:
-    """Who was asked to stand in for this seat, or does; stale ones too."""
-    return _alternates.where(ALTERNATE.c.seat_id == seat_id)
+def _find_alternate(session: Session, query: sa.Select[*tuple[Any, ...]]) -> Alternate | None:
+    row = session.exec(query).first()
+    return Alternate(*row) if row else None
 
 
-@row(Alternate)
-def standing_in(seat_id: int) -> Statement:
-    """For whom this seat's holder stands in."""
-    return _alternates.where(
-        ALTERNATE.c.alternate_id == seat_id, _both_sit, ALTERNATE.c.accepted_at.is_not(None)
+def of(session: Session, seat_id: int) -> Alternate | None:
+    """Return a member's requested or accepted alternate, even if stale."""
+    return _find_alternate(session, _ALTERNATES.where(ALTERNATE.c.seat_id == seat_id))
+
+
+def standing_in(session: Session, seat_id: int) -> Alternate | None:
+    """Return the accepted request that makes this member somebody's alternate."""
+    query = _ALTERNATES.where(ALTERNATE.c.alternate_id == seat_id, _BOTH_CURRENT)
+    return _find_alternate(session, query.where(ALTERNATE.c.accepted_at.is_not(None)))
+
+
+def asked(session: Session, person_id: int) -> list[Alternate]:
+    """List the requests that a person has not answered, in all their groups."""
+    query = _ALTERNATES.where(
+        _OTHER.c.person_id == person_id, _BOTH_CURRENT, ALTERNATE.c.accepted_at.is_(None)
     )
-
-
-@rows(Alternate)
-def asked(person_id: int) -> Statement:
-    """Who waits for this person's answer, in any group."""
-    waits = _alternates.where(_other.c.person_id == person_id, _both_sit, ALTERNATE.c.accepted_at.is_(None))
-    return waits.order_by(ALTERNATE.c.id)
+    return [Alternate(*row) for row in session.exec(query.order_by(ALTERNATE.c.id)).all()]
 
 
 WAITING = (
@@ -106,16 +114,17 @@ WAITING = (
 )
 """For `Overview.sought`."""
 
-_ASK = insert(AlternateRow, "seat_id", "alternate_id", "asked_at", "accepted_at", "ended_at")
+
+def ask(session: Session, seat_id: int, alternate_id: int, at: datetime) -> None:
+    """Add a member's request for an alternate."""
+    session.add(AlternateRow(seat_id=seat_id, alternate_id=alternate_id, asked_at=at))
 
 
-def ask(tx: Transaction, seat_id: int, alternate_id: int, at: datetime) -> None:
-    tx.write(_ASK, seat_id=seat_id, alternate_id=alternate_id, asked_at=at, accepted_at=None, ended_at=None)
+def accept(session: Session, alternate: Alternate, at: datetime) -> None:
+    """Mark a request as accepted."""
+    session.get_one(AlternateRow, alternate.id).accepted_at = at
 
 
-def accept(tx: Transaction, alternate: Alternate, at: datetime) -> None:
-    tx.write(update(AlternateRow, "accepted_at"), id=alternate.id, accepted_at=at)
-
-
-def end(tx: Transaction, alternate: Alternate, at: datetime) -> None:
-    tx.write(update(AlternateRow, "ended_at"), id=alternate.id, ended_at=at)
+def end(session: Session, alternate: Alternate, at: datetime) -> None:
+    """End a request, whether or not it was accepted."""
+    session.get_one(AlternateRow, alternate.id).ended_at = at

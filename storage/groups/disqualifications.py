@@ -1,17 +1,14 @@
 """People who cannot be appointed to an office for a time, because that would reverse a vote."""
 
-from collections.abc import Iterable
 from datetime import datetime
 
 import sqlalchemy as sa
-from sqlmodel import Field
+from sqlmodel import Field, col, select
 
 from bot.people import Role
 from bot.text import Text
-from storage.db.base import KeptText, Model, moment, personal, table
-from storage.db.prepared import Statement, insert
-from storage.db.query import rows, writes
-from storage.db.transaction import Transaction
+from storage.db.base import Model, enum, moment, personal, table
+from storage.db.session import Session
 from storage.groups.tables import PERSON, SEAT
 
 
@@ -27,12 +24,11 @@ class DisqualificationRow(Model, table=True):
     seat_id: int = personal(
         Text("offices that only a vote can give back to you"), kept=True, foreign_key="seat.id", index=True
     )
-    role: KeptText
+    role: Role = enum(Role)
     until: datetime = moment()
 
 
 DISQUALIFICATION = table(DisqualificationRow)
-_ADD = insert(DisqualificationRow, "seat_id", "role", "until")
 _OWN = SEAT.alias("own_seat")
 
 
@@ -47,44 +43,34 @@ def is_disqualified(now: datetime) -> sa.Exists:
     return sa.exists().where(own, DISQUALIFICATION.c.until > now)
 
 
-def add(tx: Transaction, seat_id: int, role: Role, until: datetime) -> None:
+def add(session: Session, seat_id: int, role: Role, until: datetime) -> None:
     """Disqualify the holder of a membership."""
-    tx.write(_ADD, seat_id=seat_id, role=role.value, until=until)
+    session.add(DisqualificationRow(seat_id=seat_id, role=role, until=until))
 
 
-@writes
-def lift(group_id: int, person_id: int, role: str) -> Statement:
+def lift(session: Session, group_id: int, person_id: int, role: str) -> None:
     """Lift a person's disqualification from one office."""
-    own = DISQUALIFICATION.c.seat_id.in_(_select_seats(group_id, person_id))
-    return sa.delete(DISQUALIFICATION).where(own, DISQUALIFICATION.c.role == role)
+    own = col(DisqualificationRow.seat_id).in_(_select_seats(group_id, person_id))
+    session.exec(sa.delete(DisqualificationRow).where(own, col(DisqualificationRow.role) == role))
 
 
-@rows(tuple)
-def _list_current(group_id: int, person_id: int, now: datetime) -> Statement:
-    own = DISQUALIFICATION.c.seat_id.in_(_select_seats(group_id, person_id))
-    query = sa.select(DISQUALIFICATION.c.role, DISQUALIFICATION.c.until)
-    return query.where(own, DISQUALIFICATION.c.until > now)
-
-
-@rows(tuple)
-def _list_erased(group_id: int, now: datetime) -> Statement:
-    return (
-        sa.select(DISQUALIFICATION.c.role, DISQUALIFICATION.c.until)
-        .join_from(DISQUALIFICATION, SEAT, SEAT.c.id == DISQUALIFICATION.c.seat_id)
-        .join(PERSON, PERSON.c.id == SEAT.c.person_id)
-        .where(SEAT.c.group_id == group_id, PERSON.c.name == sa.literal(""), DISQUALIFICATION.c.until > now)
-    )
-
-
-def find_end(tx: Transaction, group_id: int, person_id: int, role: Role, now: datetime) -> datetime | None:
+def find_end(session: Session, group_id: int, person_id: int, role: Role, now: datetime) -> datetime | None:
     """Return when a person can next be appointed to a role, or None if they can be now."""
-    return _find_latest(_list_current(tx, group_id, person_id, now), role)
+    own = col(DisqualificationRow.seat_id).in_(_select_seats(group_id, person_id))
+    return _find_latest(session, own, role, now)
 
 
-def find_end_for_erased(tx: Transaction, group_id: int, role: Role, now: datetime) -> datetime | None:
+def find_end_for_erased(session: Session, group_id: int, role: Role, now: datetime) -> datetime | None:
     """Return until when any erased member of a group is disqualified from a role, or None if none is."""
-    return _find_latest(_list_erased(tx, group_id, now), role)
+    seats = sa.select(SEAT.c.id).join(PERSON, PERSON.c.id == SEAT.c.person_id)
+    erased = col(DisqualificationRow.seat_id).in_(
+        seats.where(SEAT.c.group_id == group_id, PERSON.c.name == "")
+    )
+    return _find_latest(session, erased, role, now)
 
 
-def _find_latest(current: Iterable[tuple[str, datetime]], role: Role) -> datetime | None:
-    return max((until for barred, until in current if Role(barred).rank <= role.rank), default=None)
+def _find_latest(
+    session: Session, whose: sa.ColumnElement[bool], role: Role, now: datetime
+) -> datetime | None:
+    current = session.exec(select(DisqualificationRow).where(whose, DisqualificationRow.until > now)).all()
+    return max((row.until for row in current if row.role.rank <= role.rank), default=None)

@@ -1,4 +1,4 @@
-"""How far the invitations of a group have come. There may be thousands, so the database counts them."""
+"""The progress of a group's email invitations. There can be thousands, so the database counts them."""
 
 from datetime import datetime
 from typing import NamedTuple
@@ -6,29 +6,29 @@ from typing import NamedTuple
 import sqlalchemy as sa
 
 from bot.people import Arrival, Invitation
-from storage.db.prepared import Statement
-from storage.db.query import one, rows
+from storage.db.session import Session
 from storage.groups.tables import HAS_ACCOUNT, HAS_COME, SEAT, is_sitting
 
-_WAITS = SEAT.c.invitation == sa.literal(Invitation.WAITING.value)
-_HAS_ADDRESS = (SEAT.c.invitation != sa.literal(Invitation.NONE.value)) | HAS_ACCOUNT
-WAS_ASKED = (SEAT.c.arrival == sa.literal(Arrival.INVITED.value)) & ~_WAITS & _HAS_ADDRESS
-"""Seats of people whose invitation was sent, or who came without it."""
+_WAITS = SEAT.c.invitation == Invitation.WAITING
+_HAS_ADDRESS = (SEAT.c.invitation != Invitation.NONE) | HAS_ACCOUNT
+WAS_ASKED = (SEAT.c.arrival == Arrival.INVITED) & ~_WAITS & _HAS_ADDRESS
+"""Memberships of people whose invitation was sent, or who joined before it was."""
 
 
 class Asked(NamedTuple):
-    """How many `people` were asked, how many of them `came`, and how many got their seat `lately`."""
+    """How many `people` were invited, how many of them accepted (`came`), and how many were added `lately`."""
 
     people: int
     came: int
     lately: int
 
 
-@one(Asked)
-def asked(group_id: int, lately_from: datetime) -> Statement:
+def asked(session: Session, group_id: int, lately_from: datetime) -> Asked:
+    """Count a group's sent invitations. Those added after `lately_from` count as recent."""
     some = (sa.func.count(sa.case((each, 1))) for each in (HAS_COME, SEAT.c.since > lately_from))
     query = sa.select(sa.func.count(), *some).select_from(SEAT)
-    return query.where(SEAT.c.group_id == group_id, is_sitting(SEAT), WAS_ASKED)
+    statement = query.where(SEAT.c.group_id == group_id, is_sitting(SEAT), WAS_ASKED)
+    return Asked(*session.exec(statement).one())
 
 
 class PendingInvitation(NamedTuple):
@@ -38,11 +38,11 @@ class PendingInvitation(NamedTuple):
     inviter_id: int | None
 
 
-@rows(PendingInvitation)
-def waiting(group_id: int) -> Statement:
+def waiting(session: Session, group_id: int) -> list[PendingInvitation]:
     """List the invitations that are not sent yet, in the order of the pasted list."""
     inviter = SEAT.alias("inviter")
     is_inviter = inviter.c.group_id == group_id, inviter.c.number == SEAT.c.added_by
     inviter_id = sa.select(inviter.c.person_id).where(*is_inviter).limit(1).scalar_subquery()
     pending = sa.select(SEAT.c.id, inviter_id).where(SEAT.c.group_id == group_id, is_sitting(SEAT), _WAITS)
-    return pending.order_by(SEAT.c.id)
+    query = pending.order_by(SEAT.c.id)
+    return [PendingInvitation(*row) for row in session.exec(query).all()]

@@ -1,27 +1,26 @@
-"""Linking the accounts of one person: one-time codes, wrong tries, and what was linked.
+"""Linking the accounts of one person: one-time codes, failed attempts, and linked accounts.
 
-Only the hash of a code is stored. We remember what an account brought when it was linked. It can go again
-with just that.
+Only the hash of a code is stored. The memberships that an account brought are recorded, so that unlinking it takes
+exactly those away again.
 """
 
 from datetime import datetime
 
 import sqlalchemy as sa
-from sqlmodel import Field
+from sqlmodel import Field, col, select
 
 from bot.addresses import AccountRef, ChannelRef
 from bot.frozen import frozen
 from bot.text import Text
 from storage.db.base import Model, moment, personal, table
-from storage.db.prepared import Statement, delete, upsert
-from storage.db.query import row, rows, writes
-from storage.db.transaction import Transaction
-from storage.groups.tables import ACCOUNT, SEAT, SITTING
+from storage.db.session import Session
+from storage.db.upsert import upsert
+from storage.groups.tables import SITTING, AccountRow, SeatRow
 from storage.outbox import OUTBOX, PENDING
 
 
 class CodeRow(Model, table=True):
-    """The one code that a person has. `account` asked for it."""
+    """A person's only link code. `account` requested it."""
 
     __tablename__ = "link_code"
 
@@ -32,7 +31,7 @@ class CodeRow(Model, table=True):
 
 
 class TryRow(Model, table=True):
-    """How many codes in a row were wrong that an account gave, and when it gave the last one."""
+    """The number of consecutive wrong codes from an account, and the time of the last one."""
 
     __tablename__ = "link_try"
 
@@ -42,8 +41,7 @@ class TryRow(Model, table=True):
 
 
 class LinkedRow(Model, table=True):
-    """An account that was linked to a person who had another: by whose code (`maker`), and what its person was
-    called before."""
+    """An account that was linked with the code of the account `maker`. `name` is its person's former name."""
 
     __tablename__ = "linked"
 
@@ -54,7 +52,7 @@ class LinkedRow(Model, table=True):
 
 
 class PartRow(Model, table=True):
-    """A participant whom an account was when it was linked."""
+    """A participant that an account's person was when the account was linked."""
 
     __tablename__ = "linked_part"
 
@@ -69,7 +67,7 @@ LINKED, PART = table(LinkedRow), table(PartRow)
 
 @frozen
 class LinkCode:
-    """A valid code: the person who made it, and with which account."""
+    """The person and the account that requested a valid code."""
 
     person_id: int
     account: AccountRef
@@ -77,7 +75,7 @@ class LinkCode:
 
 @frozen
 class LinkedAccount:
-    """An account that was linked, and the account that made the code."""
+    """A `LinkedRow` with parsed account references."""
 
     account: AccountRef
     maker: AccountRef
@@ -87,150 +85,114 @@ class LinkedAccount:
 # Private conversations
 
 
-@row(str)
-def _conversation(account: str) -> Statement:
-    return sa.select(ACCOUNT.c.conversation).where(ACCOUNT.c.ref == account)
+def conversation(session: Session, account: AccountRef) -> str | None:
+    """Return the stored id of the private conversation with an account."""
+    return session.exec(select(AccountRow.conversation).where(AccountRow.ref == str(account))).first() or None
 
 
-def conversation(tx: Transaction, account: AccountRef) -> str | None:
-    """The one that was opened before, on platforms that open them slowly."""
-    return _conversation(tx, str(account)) or None
-
-
-@writes
-def _keep_conversation(account: str, conversation: str) -> Statement:
-    return sa.update(ACCOUNT).where(ACCOUNT.c.ref == account).values(conversation=conversation)
-
-
-def keep_conversation(tx: Transaction, account: AccountRef, conversation: str) -> None:
-    _keep_conversation(tx, str(account), conversation)
+def keep_conversation(session: Session, account: AccountRef, conversation: str) -> None:
+    """Store the id of the private conversation with an account, if the account is known."""
+    statement = sa.update(AccountRow).where(col(AccountRow.ref) == str(account))
+    session.exec(statement.values(conversation=conversation))
 
 
 # Codes
 
-_KEEP = upsert(CodeRow, ("person_id",), "hash", "account", "until")
-_TRY = upsert(TryRow, ("account",), "n", "at")
+
+def keep_code(session: Session, person_id: int, code_hash: str, account: AccountRef, until: datetime) -> None:
+    """Store a person's code, replacing any earlier one."""
+    code = {"person_id": person_id, "hash": code_hash, "account": str(account), "until": until}
+    session.exec(upsert(session, CodeRow), params=code)
 
 
-def keep_code(tx: Transaction, person_id: int, code_hash: str, account: AccountRef, until: datetime) -> None:
-    """The person's one code from now on."""
-    tx.write(_KEEP, person_id=person_id, hash=code_hash, account=str(account), until=until)
+def by_code(session: Session, code_hash: str, at: datetime) -> LinkCode | None:
+    """Return the code with this hash, if it is still valid."""
+    code = session.exec(select(CodeRow).where(CodeRow.hash == code_hash, CodeRow.until > at)).first()
+    return LinkCode(code.person_id, AccountRef.parse(code.account)) if code else None
 
 
-@row(lambda person, account: LinkCode(person, AccountRef.parse(account)))
-def by_code(code_hash: str, at: datetime) -> Statement:
-    """The code with this hash, if it is still valid."""
-    return sa.select(CODE.c.person_id, CODE.c.account).where(CODE.c.hash == code_hash, CODE.c.until > at)
-
-
-@writes
-def delete_code(person_id: int) -> Statement:
+def delete_code(session: Session, person_id: int) -> None:
     """Delete the person's unused code, if there is one."""
-    return sa.delete(CODE).where(CODE.c.person_id == person_id)
+    session.exec(sa.delete(CodeRow).where(col(CodeRow.person_id) == person_id))
 
 
-@writes
-def delete_all_codes() -> Statement:
+def delete_all_codes(session: Session) -> None:
     """Delete every unused code on this server."""
-    return sa.delete(CODE)
+    session.exec(sa.delete(CodeRow))
 
 
-@row(tuple)
-def _tried(account: str) -> Statement:
-    return sa.select(TRY.c.n, TRY.c.at).where(TRY.c.account == account)
+def wrong_tries(session: Session, account: AccountRef) -> tuple[int, datetime] | None:
+    """Return the number of consecutive wrong codes from an account and the time of the last one, or None."""
+    tries = session.get(TryRow, str(account))
+    return (tries.n, tries.at) if tries else None
 
 
-def wrong_tries(tx: Transaction, account: AccountRef) -> tuple[int, datetime] | None:
-    """How many wrong codes in a row the account gave, and when the last one."""
-    return _tried(tx, str(account))
+def count_try(session: Session, account: AccountRef, n: int, at: datetime) -> None:
+    """Record that an account has entered `n` consecutive wrong codes."""
+    session.exec(upsert(session, TryRow), params={"account": str(account), "n": n, "at": at})
 
 
-def count_try(tx: Transaction, account: AccountRef, n: int, at: datetime) -> None:
-    tx.write(_TRY, account=str(account), n=n, at=at)
+def forget_tries(session: Session, account: AccountRef) -> None:
+    """Reset an account's count of wrong codes."""
+    session.exec(sa.delete(TryRow).where(col(TryRow.account) == str(account)))
 
 
-def forget_tries(tx: Transaction, account: AccountRef) -> None:
-    tx.write(delete(TRY, "account"), account=str(account))
-
-
-@writes
-def _forget_codes(before: datetime) -> Statement:
-    return sa.delete(CODE).where(CODE.c.until < before)
-
-
-@writes
-def _forget_tries(before: datetime) -> Statement:
-    return sa.delete(TRY).where(TRY.c.at < before)
-
-
-def forget(tx: Transaction, before: datetime) -> None:
-    """Deletes codes and tries that ended before then."""
-    _forget_codes(tx, before)
-    _forget_tries(tx, before)
+def forget(session: Session, before: datetime) -> None:
+    """Delete the codes that expired, and the failed attempts that were made, before a given time."""
+    session.exec(sa.delete(CodeRow).where(col(CodeRow.until) < before))
+    session.exec(sa.delete(TryRow).where(col(TryRow.at) < before))
 
 
 # Accounts
 
-_linked = sa.select(LINKED.c.account, LINKED.c.maker, LINKED.c.name).join(
-    ACCOUNT, ACCOUNT.c.ref == LINKED.c.account
-)
+_LINKS = select(LinkedRow).join(AccountRow, col(AccountRow.ref) == LinkedRow.account)
 
 
-def _read(account: str, maker: str, name: str) -> LinkedAccount:
-    return LinkedAccount(AccountRef.parse(account), AccountRef.parse(maker), name)
+def _parse_link(link: LinkedRow) -> LinkedAccount:
+    return LinkedAccount(AccountRef.parse(link.account), AccountRef.parse(link.maker), link.name)
 
 
-@rows(_read)
-def linked(person_id: int) -> Statement:
-    """The person's accounts that were linked later."""
-    return _linked.where(ACCOUNT.c.person_id == person_id).order_by(ACCOUNT.c.id)
+def linked(session: Session, person_id: int) -> list[LinkedAccount]:
+    """List the accounts that were linked to a person, the oldest first."""
+    query = _LINKS.where(AccountRow.person_id == person_id).order_by(col(AccountRow.id))
+    return [_parse_link(link) for link in session.exec(query).all()]
 
 
-@row(_read)
-def _at(account: str) -> Statement:
-    return _linked.where(LINKED.c.account == account)
+def link_of(session: Session, account: AccountRef) -> LinkedAccount | None:
+    """Return how an account was linked, or None if it is its person's first."""
+    link = session.exec(_LINKS.where(LinkedRow.account == str(account))).first()
+    return _parse_link(link) if link else None
 
 
-def link_of(tx: Transaction, account: AccountRef) -> LinkedAccount | None:
-    """How the account came to its person; None for a person's first one."""
-    return _at(tx, str(account))
+def accounts(session: Session, person_id: int) -> list[AccountRef]:
+    """List a person's accounts, starting with the one that receives private messages."""
+    query = select(AccountRow.ref).where(AccountRow.person_id == person_id)
+    refs = session.exec(query.order_by(col(AccountRow.told).desc(), col(AccountRow.id))).all()
+    return [AccountRef.parse(ref) for ref in refs]
 
 
-@rows(AccountRef.parse)
-def accounts(person_id: int) -> Statement:
-    """The person's accounts, the one that private messages go to first."""
-    theirs = sa.select(ACCOUNT.c.ref).where(ACCOUNT.c.person_id == person_id)
-    return theirs.order_by(ACCOUNT.c.told.desc(), ACCOUNT.c.id)
+def of_participant(session: Session, group_id: int, number: int) -> list[AccountRef]:
+    """List the accounts of a current member."""
+    query = (
+        select(AccountRow.ref)
+        .join(SeatRow, col(SeatRow.person_id) == AccountRow.person_id)
+        .where(SeatRow.group_id == group_id, SeatRow.number == number, SITTING)
+    )
+    return [AccountRef.parse(ref) for ref in session.exec(query).all()]
 
 
-@rows(AccountRef.parse)
-def of_participant(group_id: int, number: int) -> Statement:
-    """The accounts of somebody who has a place in the group."""
-    place = SEAT.c.group_id == group_id, SEAT.c.number == number, SITTING
-    return sa.select(ACCOUNT.c.ref).join(SEAT, SEAT.c.person_id == ACCOUNT.c.person_id).where(*place)
+def choose_for_messages(session: Session, person_id: int, account: AccountRef) -> None:
+    """Send a person's private messages to this one of their accounts from now on."""
+    statement = sa.update(AccountRow).where(col(AccountRow.person_id) == person_id)
+    session.exec(statement.values(told=col(AccountRow.ref) == str(account)))
 
 
-@writes
-def _tell(person_id: int, account: str) -> Statement:
-    return sa.update(ACCOUNT).where(ACCOUNT.c.person_id == person_id).values(told=ACCOUNT.c.ref == account)
-
-
-def choose_for_messages(tx: Transaction, person_id: int, account: AccountRef) -> None:
-    """Private messages go to this one of the person's accounts from now on."""
-    _tell(tx, person_id, str(account))
-
-
-@writes
-def _bring(there: str, address: str, platform: str, at: datetime) -> Statement:
-    # Cards stay where they are, and what is being sent is sent.
-    waits = OUTBOX.c.address == there, ~OUTBOX.c.card, OUTBOX.c.state == PENDING
-    return sa.update(OUTBOX).where(*waits).values(address=address, platform=platform, not_before=at, tries=0)
-
-
-def bring_messages(tx: Transaction, person_id: int, account: AccountRef, at: datetime) -> None:
-    """From `at`, private messages that wait for the person go to this account."""
-    here = ChannelRef.private(account)
-    tx.promised = True
-    for other in accounts(tx, person_id):
-        if other != account:
-            _bring(tx, str(ChannelRef.private(other)), str(here), here.platform, at)
+def bring_messages(session: Session, person_id: int, account: AccountRef, at: datetime) -> None:
+    """Redirect a person's pending private messages to one of their accounts, to be sent from a given time."""
+    target = ChannelRef.private(account)
+    others = [str(ChannelRef.private(other)) for other in accounts(session, person_id) if other != account]
+    # Cards stay where they were posted, and a message that is being sent is not interrupted.
+    pending = sa.update(OUTBOX).where(OUTBOX.c.address.in_(others), ~OUTBOX.c.card, OUTBOX.c.state == PENDING)
+    session.promised = True
+    if others:
+        session.exec(pending.values(address=str(target), platform=target.platform, not_before=at, tries=0))

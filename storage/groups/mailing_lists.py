@@ -1,55 +1,50 @@
-"""Mailing lists that were asked whether a group may post there. Those that agreed are channels of the group."""
-
-from __future__ import annotations
+"""Mailing lists that were asked whether a group may post to them. One that agrees becomes a channel of the group."""
 
 from datetime import datetime
 
 import sqlalchemy as sa
-from sqlmodel import Field
+from sqlmodel import Field, col, select
 
 from bot.text import Text
 from storage.db.base import KeptText, Model, moment, personal, table
-from storage.db.prepared import Statement, upsert
-from storage.db.query import row, writes
-from storage.db.transaction import Transaction
+from storage.db.session import Session
+from storage.db.upsert import upsert
 
 
-class AskedListBase(Model):
+class AskedList(Model, table=True):
+    """The latest request to a mailing list, made by the participant `by`."""
+
+    __tablename__ = "asked_list"
+
     address: KeptText = Field(primary_key=True)
     code: KeptText = Field(unique=True)
-    """Only who reads the list knows it."""
+    """The confirmation code, which only readers of the list receive."""
     group_id: int = Field(foreign_key="group.id")
     by: int = personal(Text("mailing lists that you asked"), kept=True)
     at: datetime = moment()
 
 
-class AskedListRow(AskedListBase, table=True):
-    __tablename__ = "asked_list"
+ASKED = table(AskedList)
 
 
-class AskedList(AskedListBase):
-    pass
+def ask(session: Session, address: str, code: str, group_id: int, by: int, at: datetime) -> None:
+    """Store a request to a mailing list, replacing any earlier one."""
+    # Two groups can ask at once, and they share no lock.
+    request = {"address": address, "code": code, "group_id": group_id, "by": by, "at": at}
+    session.exec(upsert(session, AskedList), params=request)
 
 
-ASKED = table(AskedListRow)
-_ASK = upsert(AskedListRow, ("address",), "code", "group_id", "by", "at")
+def at_address(session: Session, address: str) -> AskedList | None:
+    """Return the latest request to a mailing list."""
+    return session.get(AskedList, address, populate_existing=True)
 
 
-def ask(tx: Transaction, address: str, code: str, group_id: int, by: int, at: datetime) -> None:
-    tx.write(_ASK, address=address, code=code, group_id=group_id, by=by, at=at)
+def by_code(session: Session, code: str) -> AskedList | None:
+    """Return the request with this confirmation code."""
+    query = select(AskedList).where(AskedList.code == code)
+    return session.exec(query.execution_options(populate_existing=True)).first()
 
 
-@row(AskedList)
-def at_address(address: str) -> Statement:
-    return sa.select(ASKED).where(ASKED.c.address == address)
-
-
-@row(AskedList)
-def by_code(code: str) -> Statement:
-    return sa.select(ASKED).where(ASKED.c.code == code)
-
-
-@writes
-def forget(address: str) -> Statement:
-    """It has agreed, or another group may ask."""
-    return sa.delete(ASKED).where(ASKED.c.address == address)
+def forget(session: Session, address: str) -> None:
+    """Delete the request to a mailing list."""
+    session.exec(sa.delete(AskedList).where(col(AskedList.address) == address))

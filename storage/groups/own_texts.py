@@ -1,41 +1,43 @@
-"""The questions that a group asks of each proposal and each member, and who has to answer them."""
+"""A group's participation policy: its terms, and the questions that it asks of each proposal and each member."""
 
 from datetime import datetime
 from typing import Final, NamedTuple
 
 import sqlalchemy as sa
 from dateutil.relativedelta import relativedelta
-from sqlmodel import Field
+from sqlmodel import Field, col, select
 
 from bot.text import Text
 from storage import outbox
 from storage.db.base import KeptText, Model, moment, personal, table
-from storage.db.prepared import Statement, delete, insert, upsert
-from storage.db.query import one, row, rows, writes
-from storage.db.transaction import Transaction
-from storage.groups.tables import GROUP, PRESENT, SEAT, SITTING, in_own_groups
+from storage.db.session import Session
+from storage.db.upsert import upsert
+from storage.groups.tables import GROUP, PRESENT, SEAT, SITTING, GroupRow, SeatRow, in_own_groups
 from storage.record import opened_text
 
 YEARLY: Final = "words yearly"
-"""A timer of a member, whose statement is a year old. Its subject is "group/participant"."""
+"""The timer that fires when a member's statement is a year old. Its subject is "group/participant"."""
 
 
 class OwnTexts(NamedTuple):
+    """A snapshot of the three texts, which Undo keeps. Each may be empty."""
+
     terms: str
     proposal_question: str
     member_question: str
 
 
-@one(OwnTexts)
-def of_group(group_id: int) -> Statement:
-    return sa.select(*(GROUP.c[name] for name in OwnTexts._fields)).where(GROUP.c.id == group_id)
+def of_group(session: Session, group_id: int) -> OwnTexts:
+    """Return a group's participation policy."""
+    query = select(GroupRow.terms, GroupRow.proposal_question, GroupRow.member_question)
+    return OwnTexts(*session.exec(query.where(GroupRow.id == group_id)).one())
 
 
 # For each proposal
 
 
 class ProposalAnswerRow(Model, table=True):
-    """What the group asked when a poll was posted. The answer stands beside the entry `seq`; 0: there is none."""
+    """The group's question when a poll was posted. `seq` is the audit entry with the answer, or 0."""
 
     __tablename__ = "proposal_answer"
 
@@ -46,37 +48,40 @@ class ProposalAnswerRow(Model, table=True):
 
 
 class ProposalAnswer(NamedTuple):
+    """The question about a proposal, with the text of its answer."""
+
     question: str
     seq: int
     text: str
-    """Empty once it is erased."""
+    """Empty if there is no answer, or it was erased."""
 
 
 ANSWER = table(ProposalAnswerRow)
-_ASK_PROPOSAL = insert(ProposalAnswerRow, "poll_id", "group_id", "question", "seq")
 
 
-def ask_proposal(tx: Transaction, group_id: int, poll_id: int, question: str) -> None:
-    tx.write(_ASK_PROPOSAL, poll_id=poll_id, group_id=group_id, question=question, seq=0)
+def ask_proposal(session: Session, group_id: int, poll_id: int, question: str) -> None:
+    """Attach the group's question to a new poll."""
+    session.add(ProposalAnswerRow(poll_id=poll_id, group_id=group_id, question=question, seq=0))
 
 
-@row(ProposalAnswer)
-def of_poll(poll_id: int) -> Statement:
-    """None where the group had no question then."""
+def of_poll(session: Session, poll_id: int) -> ProposalAnswer | None:
+    """Return the question and answer of a poll, or None if the group had no question when it was posted."""
     text = opened_text(ANSWER.c.group_id, ANSWER.c.seq, "text")
-    return sa.select(ANSWER.c.question, ANSWER.c.seq, text).where(ANSWER.c.poll_id == poll_id)
+    query = sa.select(ANSWER.c.question, ANSWER.c.seq, text).where(ANSWER.c.poll_id == poll_id)
+    row = session.exec(query).first()
+    return ProposalAnswer(*row) if row else None
 
 
-@writes
-def answer_proposal(poll_id: int, entry: int) -> Statement:
-    return sa.update(ANSWER).where(ANSWER.c.poll_id == poll_id).values(seq=entry)
+def answer_proposal(session: Session, poll_id: int, entry: int) -> None:
+    """Record the audit entry that holds the answer about a poll."""
+    session.get_one(ProposalAnswerRow, poll_id).seq = entry
 
 
 # For each member
 
 
 class AskedMemberRow(Model, table=True):
-    """A member is asked for their statement of interest, or whether it is still right."""
+    """An open request to a member to make or confirm their statement of interest."""
 
     __tablename__ = "asked_member"
 
@@ -86,6 +91,8 @@ class AskedMemberRow(Model, table=True):
 
 
 class AskedMember(NamedTuple):
+    """An open request to a member, with the group's question."""
+
     group_id: int
     participant: int
     since: datetime
@@ -95,39 +102,45 @@ class AskedMember(NamedTuple):
 ASKED = table(AskedMemberRow)
 WAITING = in_own_groups(ASKED, ASKED.c.participant == SEAT.c.number)
 """For `Overview.sought`."""
-_ASK_MEMBER = upsert(AskedMemberRow, ("group_id", "participant"), "since")
 
 
-def ask_member(tx: Transaction, group_id: int, participant: int, at: datetime) -> None:
-    tx.write(_ASK_MEMBER, group_id=group_id, participant=participant, since=at)
+def ask_member(session: Session, group_id: int, participant: int, at: datetime) -> None:
+    """Ask a member for their statement, replacing any open request."""
+    request = {"group_id": group_id, "participant": participant, "since": at}
+    session.exec(upsert(session, AskedMemberRow), params=request)
 
 
-@row(int)
-def is_asked(group_id: int, participant: int) -> Statement:
-    return sa.select(ASKED.c.participant).where(
-        ASKED.c.group_id == group_id, ASKED.c.participant == participant
+def is_asked(session: Session, group_id: int, participant: int) -> bool:
+    """Return whether a member has an open request."""
+    return session.get(AskedMemberRow, (group_id, participant)) is not None
+
+
+def of_person(session: Session, person_id: int) -> list[AskedMember]:
+    """List a person's open requests in the groups in which they are present."""
+    is_addressee = (SEAT.c.group_id == ASKED.c.group_id) & (SEAT.c.number == ASKED.c.participant)
+    query = (
+        sa.select(ASKED.c.group_id, ASKED.c.participant, ASKED.c.since, GROUP.c.member_question)
+        .join_from(SEAT, ASKED, is_addressee)
+        .join(GROUP, GROUP.c.id == ASKED.c.group_id)
+        .where(SEAT.c.person_id == person_id, PRESENT)
     )
+    return [AskedMember(*row) for row in session.exec(query).all()]
 
 
-@rows(AskedMember)
-def of_person(person_id: int) -> Statement:
-    theirs = (SEAT.c.group_id == ASKED.c.group_id) & (SEAT.c.number == ASKED.c.participant)
-    query = sa.select(ASKED, GROUP.c.member_question).join_from(SEAT, ASKED, theirs)
-    return query.join(GROUP, GROUP.c.id == ASKED.c.group_id).where(SEAT.c.person_id == person_id, PRESENT)
+def members(session: Session, group_id: int) -> list[tuple[int, int]]:
+    """List the participant number and person id of each current member."""
+    query = select(SeatRow.number, SeatRow.person_id).where(SeatRow.group_id == group_id, SITTING)
+    return [(number, person_id) for number, person_id in session.exec(query).all()]
 
 
-@rows(tuple)
-def members(group_id: int) -> Statement:
-    """(participant, person id) of all who can be asked."""
-    return sa.select(SEAT.c.number, SEAT.c.person_id).where(SEAT.c.group_id == group_id, SITTING)
+def member_answered(session: Session, group_id: int, participant: int, at: datetime) -> None:
+    """Close a member's open request, and ask again in a year."""
+    own = col(AskedMemberRow.group_id) == group_id, col(AskedMemberRow.participant) == participant
+    session.exec(sa.delete(AskedMemberRow).where(*own))
+    ask_in_a_year(session, group_id, participant, at)
 
 
-def member_answered(tx: Transaction, group_id: int, participant: int, at: datetime) -> None:
-    """They are asked again in a year."""
-    tx.write(delete(ASKED, "group_id", "participant"), group_id=group_id, participant=participant)
-    ask_in_a_year(tx, group_id, participant, at)
-
-
-def ask_in_a_year(tx: Transaction, group_id: int, participant: int, at: datetime) -> None:
-    outbox.cancel_timers(tx, YEARLY, f"{group_id}/{participant}")
-    outbox.add_timer(tx, YEARLY, f"{group_id}/{participant}", at + relativedelta(years=1))
+def ask_in_a_year(session: Session, group_id: int, participant: int, at: datetime) -> None:
+    """Schedule the next request to a member for a year after a given time."""
+    outbox.cancel_timers(session, YEARLY, f"{group_id}/{participant}")
+    outbox.add_timer(session, YEARLY, f"{group_id}/{participant}", at + relativedelta(years=1))

@@ -1,24 +1,22 @@
-"""How many members a stakeholder group can have: a number, or a share of all who vote."""
+"""Seat limits of stakeholder groups: a number of members, or a share of all voting members."""
 
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from datetime import datetime
 from typing import NamedTuple
 
-import sqlalchemy as sa
+from sqlmodel import col, select
 
-from bot.people import Role
 from bot.refusals import Refusal
 from bot.text import Plural, Text, Usual, Words, listing
-from storage.db.prepared import Statement
-from storage.db.query import rows, writes
-from storage.db.transaction import Transaction
+from storage.db.session import Session
 from storage.groups.seats import MemberSeat
-from storage.groups.tables import SEAT, STAKEHOLDER, is_sitting
+from storage.groups.tables import SEAT, SeatRow, StakeholderRow, is_sitting
+from storage.groups.voter_history import has_vote
 
 
 class Limit(NamedTuple):
-    """`places`: "25" or "40%"."""
+    """The seat limit of a stakeholder group. `places` is a number ("25") or a share ("40%")."""
 
     stakeholder_id: int
     name: str
@@ -26,44 +24,50 @@ class Limit(NamedTuple):
 
     @property
     def is_share(self) -> bool:
+        """Whether the limit is a percentage."""
         return self.places.endswith("%")
 
     def most(self, members: int) -> int:
-        """In a group with so many. A share always has room for one: else nobody could be the first."""
+        """Return the number of seats in a group of this size. A share allows at least one, so somebody can be first."""
         number = int(self.places.removesuffix("%"))
         return max(1, members * number // 100) if self.is_share else number
 
 
-@rows(Limit)
-def limits(group_id: int) -> Statement:
-    limited = STAKEHOLDER.c.group_id == group_id, STAKEHOLDER.c.places != "", ~STAKEHOLDER.c.closed
-    query = sa.select(STAKEHOLDER.c.id, STAKEHOLDER.c.name, STAKEHOLDER.c.places)
-    return query.where(*limited).order_by(STAKEHOLDER.c.place)
+def limits(session: Session, group_id: int) -> list[Limit]:
+    """List the limits of a group's open stakeholder groups, in their order."""
+    query = (
+        select(StakeholderRow)
+        .where(StakeholderRow.group_id == group_id, StakeholderRow.places != "", ~col(StakeholderRow.closed))
+        .order_by(col(StakeholderRow.place))
+    )
+    return [Limit(row.id, row.name, row.places) for row in session.exec(query).all()]
 
 
-@writes
-def set_limit(stakeholder_id: int, most: str) -> Statement:
-    """Empty: there is none."""
-    return sa.update(STAKEHOLDER).where(STAKEHOLDER.c.id == stakeholder_id).values(places=most)
+def set_limit(session: Session, stakeholder_id: int, most: str) -> None:
+    """Set the limit of a stakeholder group. An empty one removes it."""
+    session.get_one(StakeholderRow, stakeholder_id).places = most
 
 
-@rows(tuple)
-def _taken(group_id: int, at: datetime) -> Statement:
-    """Seat and stakeholder group of all who take a place. Who stays after their term takes none."""
-    votes = SEAT.c.votes, ~SEAT.c.pending, SEAT.c.role != sa.literal(Role.OBSERVER.value)
-    in_term = SEAT.c.term_until.is_(None) | (SEAT.c.term_until > at)
-    query = sa.select(SEAT.c.id, SEAT.c.stakeholder_id)
-    return query.where(SEAT.c.group_id == group_id, is_sitting(SEAT), *votes, in_term)
+def _get_occupied(session: Session, group_id: int, at: datetime) -> dict[int, int | None]:
+    """Return the stakeholder group id of each voting member whose term has not ended, by membership id."""
+    in_term = col(SeatRow.term_until).is_(None) | (col(SeatRow.term_until) > at)
+    query = select(SeatRow.id, SeatRow.stakeholder_id).where(SeatRow.group_id == group_id, is_sitting(SEAT))
+    return {row.id: row.stakeholder_id for row in session.exec(query.where(has_vote(SEAT), in_term)).all()}
 
 
 def must_have_room(
-    tx: Transaction, group_id: int, at: datetime, coming: Iterable[tuple[MemberSeat | None, int | None]]
+    session: Session, group_id: int, at: datetime, coming: Iterable[tuple[MemberSeat | None, int | None]]
 ) -> None:
-    """Raises Refusal if a stakeholder group would get too many members `at` that time. `coming`: of each who shall
-    vote, the seat that they have and the id of their stakeholder group."""
-    if not (limited := limits(tx, group_id)):
+    """Check that no stakeholder group would exceed its limit at a given time.
+
+    `coming` has the current membership, if any, and the new stakeholder group id of each person who is to vote.
+
+    Raises:
+        Refusal: One would.
+    """
+    if not (limited := limits(session, group_id)):
         return
-    taken = dict(_taken(tx, group_id, at))
+    taken = _get_occupied(session, group_id, at)
     before = Counter(taken.values())
     taken |= {seat.id if seat else -number: to for number, (seat, to) in enumerate(coming, 1)}
     after = Counter(taken.values())
@@ -82,23 +86,25 @@ def must_have_room(
 
 
 def too_few(
-    tx: Transaction, group_id: int, at: datetime, candidates: Sequence[MemberSeat], elected: int
+    session: Session, group_id: int, at: datetime, candidates: Sequence[MemberSeat], elected: int
 ) -> Iterator[tuple[list[int], int]]:
-    """For each stakeholder group without room for all its `candidates` who need a place: these, by index, and how many
-    have room. So many are `elected` in all."""
-    taken = dict(_taken(tx, group_id, at))
+    """Yield the candidates' indexes and the free seats of each stakeholder group that cannot seat all of them.
+
+    Candidates who have a seat already are left out. `elected` is the number of seats that the election fills.
+    """
+    taken = _get_occupied(session, group_id, at)
     new = {index: seat.stakeholder_id for index, seat in enumerate(candidates) if seat.id not in taken}
-    for limit in limits(tx, group_id):
+    for limit in limits(session, group_id):
         theirs = [index for index, to in new.items() if to == limit.stakeholder_id]
         most = limit.most(len(taken) + min(elected, len(new)))
         if (room := max(0, most - [*taken.values()].count(limit.stakeholder_id))) < len(theirs):
             yield theirs, room
 
 
-def free(tx: Transaction, group_id: int, at: datetime) -> tuple[Words, ...]:
-    """One sentence about the places that nobody has, or none. A share is only a limit."""
-    limited = [limit for limit in limits(tx, group_id) if not limit.is_share]
-    taken = Counter(to for _, to in _taken(tx, group_id, at)) if limited else Counter()
+def free(session: Session, group_id: int, at: datetime) -> tuple[Words, ...]:
+    """Return a sentence about the vacant seats, or nothing if there are none. A share creates no vacancies."""
+    limited = [limit for limit in limits(session, group_id) if not limit.is_share]
+    taken = Counter(_get_occupied(session, group_id, at).values()) if limited else Counter()
     left = {limit.name: n for limit in limited if (n := limit.most(0) - taken[limit.stakeholder_id]) > 0}
     if not left:
         return ()

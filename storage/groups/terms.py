@@ -15,7 +15,7 @@ from bot.record.chain import Canonical
 from bot.refusals import malformed
 from bot.text import Text
 from storage import outbox
-from storage.db.transaction import Transaction
+from storage.db.session import Session
 from storage.groups import page, seats
 from storage.groups.seats import MemberSeat
 from storage.groups.tables import COORDINATES, SEAT, in_own_groups, is_sitting
@@ -32,7 +32,7 @@ COORDINATED = in_own_groups(_holder, COORDINATES, is_sitting(_holder), _holder.c
 
 @frozen
 class Position:
-    """What somebody is in a group."""
+    """A member's role, the last day of their term, and whether they vote."""
 
     role: Role
     until: datetime | None = None
@@ -45,22 +45,26 @@ class Position:
 
     @staticmethod
     def after_term(seat: MemberSeat) -> Position:
-        """What somebody is once their term has ended. Staff had no vote, and get none."""
+        """Return what a member becomes when their term ends. Staff had no vote, and get none."""
         return Position(Role.MEMBER if seat.role.rank > Role.MEMBER.rank and seat.votes else Role.OBSERVER)
 
     @property
     def facts(self) -> dict[str, Canonical]:
-        """For the record."""
+        """The position as facts for an audit entry."""
         return {"role": self.role.value, **({"until": f"{self.until:%Y-%m-%d}"} if self.until else {})}
 
 
 def last_day(moment: datetime, zone: str) -> datetime:
-    """The day of this moment in a zone, as a term keeps it: it is the same day for all readers."""
+    """Return the day of a time in a zone, in the form that terms use: 23:59 UTC, the same for all readers."""
     return datetime.combine(Rhythm(zone).day(moment), time(23, 59), UTC)
 
 
 def wanted_end(typed: datetime | None, role: Role, zone: str, at: datetime) -> datetime | None:
-    """The end of a term from a parameter `until`. Raises Refusal."""
+    """Return the end of a term from the parameter `until`.
+
+    Raises:
+        Refusal: The day has passed, or the role is observer.
+    """
     if typed is None:
         return None
     if role is Role.OBSERVER:
@@ -71,22 +75,22 @@ def wanted_end(typed: datetime | None, role: Role, zone: str, at: datetime) -> d
 
 
 def next_term(seat: MemberSeat, role: Role) -> int:
-    """Which term in a row they would begin in this role."""
+    """Return the number of the consecutive term that a member would begin in a role."""
     return 1 + (seat.terms if seat.role is role else 0)
 
 
-def watch(tx: Transaction, group_id: int, until: datetime | None, at: datetime) -> None:
-    """A term is new or has changed. The pinned card and the coordinators tell when it is over."""
-    page.refresh(tx, group_id)
+def watch(session: Session, group_id: int, until: datetime | None, at: datetime) -> None:
+    """Refresh the pinned card after a term has changed, and schedule the notice of its end."""
+    page.refresh(session, group_id)
     if until is not None and until > at:
-        outbox.add_timer(tx, ENDS, str(group_id), until + timedelta(minutes=1))
+        outbox.add_timer(session, ENDS, str(group_id), until + timedelta(minutes=1))
 
 
-def over(tx: Transaction, group_id: int, at: datetime) -> list[MemberSeat]:
-    """Those whose term is over, and whom nobody has followed yet."""
-    return [seat for seat in seats.with_term(tx, group_id) if seat.term_until and seat.term_until < at]
+def over(session: Session, group_id: int, at: datetime) -> list[MemberSeat]:
+    """List the members whose term has ended and who have no successor yet."""
+    return [seat for seat in seats.with_term(session, group_id) if seat.term_until and seat.term_until < at]
 
 
-def to_release(tx: Transaction, group_id: int, at: datetime) -> list[MemberSeat]:
-    """The same without coordinators, who stay until members have voted."""
-    return [seat for seat in over(tx, group_id, at) if seat.role is not Role.COORDINATOR]
+def to_release(session: Session, group_id: int, at: datetime) -> list[MemberSeat]:
+    """List the members whose term has ended, except coordinators, who stay until the members have voted."""
+    return [seat for seat in over(session, group_id, at) if seat.role is not Role.COORDINATOR]

@@ -4,14 +4,12 @@ from datetime import datetime, timedelta
 from typing import Final
 
 import sqlalchemy as sa
-from sqlmodel import Field
+from sqlmodel import Field, col
 
 from bot.people import Role
 from bot.text import Text
-from storage.db.base import Model, moment, personal, table
-from storage.db.prepared import Statement
-from storage.db.query import writes
-from storage.db.transaction import Transaction
+from storage.db.base import Model, UtcDateTime, moment, personal, table
+from storage.db.session import Session
 from storage.groups.tables import SEAT
 
 RECORD_PERIOD: Final = timedelta(days=14)
@@ -36,29 +34,19 @@ VOTER_HISTORY = table(VoterHistoryRow)
 
 def has_vote(seat: sa.FromClause) -> sa.ColumnElement[bool]:
     """Return the condition that a membership carries a vote."""
-    return seat.c.votes & ~seat.c.pending & (seat.c.role != sa.literal(Role.OBSERVER.value))
+    return seat.c.votes & ~seat.c.pending & (seat.c.role != Role.OBSERVER)
 
 
-def save_state(tx: Transaction, seat_id: int, now: datetime) -> None:
+def save_state(session: Session, seat_id: int, now: datetime) -> None:
     """Save the current state of a membership that is about to change."""
-    _delete_expired(tx, seat_id, now - RECORD_PERIOD)
-    _copy_state(tx, seat_id, now)
-
-
-@writes
-def _delete_expired(seat_id: int, before: datetime) -> Statement:
-    expired = VOTER_HISTORY.c.seat_id == seat_id, VOTER_HISTORY.c.changed_at < before
-    return sa.delete(VOTER_HISTORY).where(*expired)
-
-
-@writes
-def _copy_state(seat: int, now: datetime) -> Statement:
+    is_expired = col(VoterHistoryRow.changed_at) < now - RECORD_PERIOD
+    session.exec(sa.delete(VoterHistoryRow).where(col(VoterHistoryRow.seat_id) == seat_id, is_expired))
     state = {
         "seat_id": SEAT.c.id,
-        "changed_at": sa.type_coerce(now, VOTER_HISTORY.c.changed_at.type),
+        "changed_at": sa.literal(now, UtcDateTime),
         "had_vote": has_vote(SEAT),
         "stakeholder_id": SEAT.c.stakeholder_id,
         "affiliation": SEAT.c.affiliation,
     }
-    query = sa.select(*state.values()).where(SEAT.c.id == seat)
-    return sa.insert(VOTER_HISTORY).from_select(list(state), query, include_defaults=False)
+    query = sa.select(*state.values()).where(SEAT.c.id == seat_id)
+    session.exec(sa.insert(VOTER_HISTORY).from_select(list(state), query, include_defaults=False))

@@ -1,22 +1,22 @@
-"""What is left of accounts that were erased: keyed hashes. They keep lists from adding these people again."""
+"""Keyed hashes of erased accounts, which stop imports from adding these people again."""
 
 import hmac
 from collections.abc import Collection, Iterable
 
-import sqlalchemy as sa
 from sqlmodel import Field
 
 from bot.addresses import AccountRef
 from storage.db.base import KeptText, Model, table
-from storage.db.prepared import Statement, insert_absent
-from storage.db.query import row
-from storage.db.transaction import Transaction
+from storage.db.session import Session
+from storage.db.upsert import insert_or_ignore
 
 
 class MarkRow(Model, table=True):
-    """The HMAC-SHA256 of the address of an erased account, in hexadecimal. For each group from which a coordinator had
-    removed the person there is one more, of the address and the group. Of an account that was parted from a person only
-    the latter."""
+    """The hexadecimal HMAC-SHA256 of an erased account's address.
+
+    Each group that had removed the person gets a further row, for the address and the group. An unlinked account has
+    only those.
+    """
 
     __tablename__ = "erased"
 
@@ -24,7 +24,7 @@ class MarkRow(Model, table=True):
 
 
 class MarkSecretRow(Model, table=True):
-    """The secret of all marks: one row, made when the first person is erased."""
+    """The key of all hashes: a single row, added when the first person is erased."""
 
     __tablename__ = "erased_secret"
 
@@ -34,51 +34,54 @@ class MarkSecretRow(Model, table=True):
 
 MARK = table(MarkRow)
 SECRET = table(MarkSecretRow)
-_ONLY = 1
-
-_MAKE_SECRET = insert_absent(MarkSecretRow, "id", "secret", on=("id",))
-_ADD = insert_absent(MarkRow, "mark", on=("mark",))
-
-
-@row(str)
-def _secret() -> Statement:
-    return sa.select(SECRET.c.secret)
-
-
-@row(str)
-def _marked(mark: str) -> Statement:
-    return sa.select(MARK.c.mark).where(MARK.c.mark == mark)
+_SECRET_ID = 1
 
 
 def add(
-    tx: Transaction,
+    session: Session,
     accounts: Iterable[AccountRef],
     removed: Collection[int],
     fresh: str,
     *,
     erased: bool = True,
 ) -> None:
-    """These accounts were erased, or leave their person. `removed`: the ids of the groups from which a coordinator had
-    removed them. There they do not come back unseen. `fresh` becomes the secret, if there is none yet."""
-    tx.write(_MAKE_SECRET, id=_ONLY, secret=fresh)
-    for account in accounts:
-        for group_id in (*removed, *((None,) if erased else ())):
-            tx.write(_ADD, mark=_mark(tx, account, group_id))
+    """Store the hashes of accounts that were erased or unlinked.
+
+    Args:
+        session: The transaction.
+        accounts: The accounts.
+        removed: The ids of the groups that had removed their person, who needs approval to rejoin them.
+        fresh: A random key, which becomes the secret if there is none yet.
+        erased: Whether imports must skip the accounts, too.
+    """
+    new_secret = {"id": _SECRET_ID, "secret": fresh}
+    session.exec(insert_or_ignore(session, MarkSecretRow, on=("id",)), params=new_secret)
+    secret = session.get_one(MarkSecretRow, _SECRET_ID).secret
+    scopes = (*removed, None) if erased else removed
+    rows = [{"mark": _make_hash(secret, account, group_id)} for account in accounts for group_id in scopes]
+    if rows:
+        session.exec(insert_or_ignore(session, MarkRow, on=("mark",)), params=rows)
 
 
-def was_removed(tx: Transaction, accounts: Iterable[AccountRef], group_id: int) -> bool:
-    """Whether one of the accounts was erased, or taken away from somebody, after a coordinator had removed its person
-    from the group."""
-    return any(_marked(tx, _mark(tx, account, group_id)) for account in accounts)
+def was_removed(session: Session, accounts: Iterable[AccountRef], group_id: int) -> bool:
+    """Return whether any of the accounts was erased or unlinked after the group had removed its person."""
+    return bool(_list_marked(session, accounts, group_id))
 
 
-def among(tx: Transaction, accounts: Iterable[AccountRef]) -> frozenset[AccountRef]:
-    """Those of the accounts that were erased once."""
-    return frozenset(account for account in accounts if _marked(tx, _mark(tx, account)))
+def among(session: Session, accounts: Iterable[AccountRef]) -> frozenset[AccountRef]:
+    """Return those of the accounts that have been erased before."""
+    return frozenset(_list_marked(session, accounts, None))
 
 
-def _mark(tx: Transaction, account: AccountRef, group_id: int | None = None) -> str:
-    """Empty, which is nobody's mark, before anybody was erased."""
-    secret = _secret(tx)
-    of = str(account) if group_id is None else f"{account} {group_id}"
-    return hmac.digest(secret.encode(), of.encode(), "sha256").hex() if secret else ""
+def _list_marked(session: Session, accounts: Iterable[AccountRef], group_id: int | None) -> list[AccountRef]:
+    row = session.get(MarkSecretRow, _SECRET_ID)
+    if row is None:
+        return []
+    return [
+        account for account in accounts if session.get(MarkRow, _make_hash(row.secret, account, group_id))
+    ]
+
+
+def _make_hash(secret: str, account: AccountRef, group_id: int | None) -> str:
+    message = str(account) if group_id is None else f"{account} {group_id}"
+    return hmac.digest(secret.encode(), message.encode(), "sha256").hex()

@@ -1,47 +1,45 @@
-"""Erasing a person: what is theirs goes or is emptied, as the marks at the columns say.
+"""Erasing a person: their rows are deleted or emptied, according to the `personal` marks on the columns.
 
-Their seats stay under a pseudonym, each with a person of its own of whom nothing is known.
-
-It is one transaction. Turns and actions are passed on before.
+Their memberships remain under pseudonyms, each with a new, anonymous person. It all happens in one transaction, after
+the caller has reassigned their turns and action items.
 """
-
-from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping
 from datetime import datetime, timedelta
-from functools import cache
-from typing import TYPE_CHECKING, Any
 
 import sqlalchemy as sa
 
 from storage import answers, vault
 from storage.actions import ACTION
 from storage.db.base import ALWAYS, metadata, short_id_in
-from storage.db.prepared import Prepared, Statement, delete
-from storage.db.query import writes
+from storage.db.session import Session
 from storage.groups import people
 from storage.groups.tables import ACCOUNT, PERSON, SEAT
 from storage.outbox import OUTBOX, PENDING, SENT, TIMER
 from storage.person import erased_accounts, own_words, personal_data
-from storage.person.own_words import ABOUT
-from storage.person.personal_data import Condition, is_theirs, names_them, naming, texts
+from storage.person.personal_data import (
+    Condition,
+    is_theirs,
+    make_delete,
+    make_update,
+    names_them,
+    naming,
+    texts,
+)
 from storage.polls import about_people
 from storage.polls.ballots import BALLOT
 from storage.polls.polls import POLL
 from storage.polls.rolls import ROLL
 from storage.record import ENTRY, OPENING
 
-if TYPE_CHECKING:
-    from storage.db.transaction import Transaction
-
 CARDS = {POLL: "P", ACTION: "A"}
-"""What has cards that may name people, and how its short ids begin."""
+"""The tables whose cards can show names, with the prefix of their short ids."""
 BY_NAME = ("object", "step-8", "sign", "organisation")
 """The choices that a poll's card shows with a name."""
 
 
 def erase(
-    tx: Transaction,
+    session: Session,
     person_id: int,
     pseudonyms: Mapping[tuple[int, int], str],
     removed: Collection[int],
@@ -50,66 +48,64 @@ def erase(
     *,
     is_asked: bool = True,
 ) -> None:
-    """Nothing leads to the person afterwards. `pseudonyms` are the new names of their seats, by (group id, number).
-    `removed` are the groups from which a coordinator had removed them. `fresh` is a new key. Only who
-    has asked for it (`is_asked`) is kept off lists."""
-    tx.flush()
-    tx.promised = True
-    # Whatever somebody did lately, the answer may have their name.
-    answers.forget_words(tx, ALWAYS, at + timedelta(days=1))
-    accounts, parts = personal_data.accounts(tx, person_id), personal_data.parts(tx, person_id)
-    _redraw(tx, person_id)
+    """Erase a person, so that no stored data identifies them.
+
+    Args:
+        session: The transaction.
+        person_id: The person.
+        pseudonyms: The new names of their memberships, by group id and participant number.
+        removed: The ids of the groups that had removed them.
+        at: The current time.
+        fresh: A random key, for `erased_accounts.add`.
+        is_asked: Whether they requested it. Only then do imports skip their accounts.
+    """
+    session.write_deferred()
+    session.promised = True
+    # Any stored reply, to anybody, may contain their name.
+    answers.forget_words(session, ALWAYS, at + timedelta(days=1))
+    accounts, parts = personal_data.accounts(session, person_id), personal_data.parts(session, person_id)
+    _redraw_cards(session, _select_cards_with_name(person_id))
     for account in accounts:
-        tx.write(delete(OUTBOX, "address"), address=personal_data.conversation(account))
-        vault.forget(tx, str(account))
+        session.exec(make_delete(OUTBOX).where(OUTBOX.c.address == personal_data.conversation(account)))
+        vault.forget(session, str(account))
     for part in parts:
-        tx.write(_REDRAW_DEEDS, group=part.group_id, **own_words.marks(part.number))
-        _forget_results(tx, part.group_id, part.number)
-        own_words.erase(tx, part.group_id, part.number)
+        _redraw_cards(session, _select_cards_with_text(part.group_id, part.number))
+        _erase_results(session, part.group_id, part.number)
+        own_words.erase(session, part.group_id, part.number)
     # Everything else is found by the person and their accounts, so these go last.
     for table in reversed(metadata.sorted_tables):
         if table not in (ACCOUNT, PERSON):
-            _forget(tx, table, person_id)
-    person = people.person(tx, person_id)
+            _erase_rows(session, table, person_id)
+    person = people.person(session, person_id)
     for (group_id, number), pseudonym in pseudonyms.items():
-        nobody = people.add_expected(tx, "", at, zone=(person.zone or person.heard_zone) if person else "")
-        _give_seats(tx, person_id, group_id, number, nobody, pseudonym)
-        about_people.forget_name(tx, group_id, number, pseudonym)
-        forget_counted(tx, group_id)
-    erased_accounts.add(tx, accounts, removed, fresh, erased=is_asked)
+        nobody = people.add_expected(
+            session, "", at, zone=(person.zone or person.heard_zone) if person else ""
+        )
+        theirs = SEAT.c.person_id == person_id, SEAT.c.group_id == group_id, SEAT.c.number == number
+        session.exec(make_update(SEAT).where(*theirs).values(person_id=nobody, name=pseudonym))
+        about_people.forget_name(session, group_id, number, pseudonym)
+        forget_counted(session, group_id)
+    erased_accounts.add(session, accounts, removed, fresh, erased=is_asked)
     for table in (ACCOUNT, PERSON):
-        _forget(tx, table, person_id)
+        _erase_rows(session, table, person_id)
 
 
-# What is theirs
-
-
-def _forget(tx: Transaction, table: sa.Table, person_id: int) -> None:
-    for statement in _forgetting(table):
-        tx.write(statement, person=person_id)
-
-
-@cache
-def _forgetting(table: sa.Table) -> tuple[Prepared[Any], ...]:
-    """Rows go, with what was promised about them; of rows that the group keeps the personal texts are emptied."""
-    person = sa.bindparam("person", type_=sa.Integer)
-    statements: list[Statement] = []
-    going = [names_them(column, person) for column in naming(table) if not column.info["personal"].kept]
-    if going:
-        doomed = sa.or_(*going)
+def _erase_rows(session: Session, table: sa.Table, person_id: int) -> None:
+    """Delete a person's rows of a table, with their timers, and empty the personal texts of rows that are kept."""
+    references = naming(table)
+    if deleted := [
+        names_them(column, person_id) for column in references if not column.info["personal"].kept
+    ]:
         if "key" in table.c:
-            keys = sa.select(table.c.key).where(doomed)
-            statements.append(sa.delete(TIMER).where(TIMER.c.subject.in_(keys)))
-        statements.append(sa.delete(table).where(doomed))
-    if naming(table) and texts(table):
-        empty = dict.fromkeys(texts(table), sa.literal(""))
-        statements.append(sa.update(table).where(is_theirs(table, person)).values(empty))
-    return tuple(map(Prepared, statements))
+            keys = sa.select(table.c.key).where(sa.or_(*deleted))
+            session.exec(make_delete(TIMER).where(TIMER.c.subject.in_(keys)))
+        session.exec(make_delete(table).where(sa.or_(*deleted)))
+    if references and (empty := {column.name: "" for column in texts(table)}):
+        session.exec(make_update(table).where(is_theirs(table, person_id)).values(empty))
 
 
-@writes
-def _forget_results(group: int, number: int) -> Statement:
-    """What came of an action stands beside it as they typed it. The action itself is the group's."""
+def _erase_results(session: Session, group: int, number: int) -> None:
+    """Empty the results of action items that a participant typed. The action items belong to the group."""
     action = short_id_in(ACTION, CARDS[ACTION])
     typed = (OPENING.c.group_id == ENTRY.c.group_id) & (OPENING.c.seq == ENTRY.c.seq)
     theirs = (
@@ -117,93 +113,77 @@ def _forget_results(group: int, number: int) -> Statement:
         .where(ENTRY.c.group_id == group, ENTRY.c.by == number, ENTRY.c.subject == action)
         .where(typed, OPENING.c.value == ACTION.c.result)
     )
-    return sa.update(ACTION).where(ACTION.c.group_id == group, theirs).values(result=sa.literal(""))
+    session.exec(make_update(ACTION).where(ACTION.c.group_id == group, theirs).values(result=""))
 
 
-# Their seats
+# Data that open polls still need
 
 
-@writes
-def _give_seats(person: int, group: int, number: int, nobody: int, pseudonym: str) -> Statement:
-    theirs = SEAT.c.person_id == person, SEAT.c.group_id == group, SEAT.c.number == number
-    return sa.update(SEAT).where(*theirs).values(person_id=nobody, name=pseudonym)
+def forget_counted(session: Session, group_id: int) -> None:
+    """Empty the regions, affiliations and time zones of a group's erased people, once no open poll needs them."""
+    _erase_from_rolls(session, group_id)
+    _erase_zones(session, group_id)
 
 
-# What polls count by
-
-
-def forget_counted(tx: Transaction, group_id: int) -> None:
-    """What polls counted by, of people who were erased, is needed no more where these polls are over."""
-    _forget_rolls(tx, group_id)
-    _forget_zones(tx, group_id)
-
-
-@writes
-def _forget_rolls(group: int) -> Statement:
+def _erase_from_rolls(session: Session, group: int) -> None:
     over = sa.select(POLL.c.id).where(POLL.c.group_id == group, POLL.c.ended_at.is_not(None))
-    nobodys = (
+    anonymous = (
         sa.select(SEAT.c.id)
         .join(PERSON, PERSON.c.id == SEAT.c.person_id)
-        .where(SEAT.c.group_id == group, PERSON.c.name == sa.literal(""))
+        .where(SEAT.c.group_id == group, PERSON.c.name == "")
     )
-    rows = ROLL.c.poll_id.in_(over), ROLL.c.seat_id.in_(nobodys)
-    return sa.update(ROLL).where(*rows).values(region=sa.literal(""), affiliation=sa.literal(""))
+    rows = ROLL.c.poll_id.in_(over), ROLL.c.seat_id.in_(anonymous)
+    session.exec(make_update(ROLL).where(*rows).values(region="", affiliation=""))
 
 
-@writes
-def _forget_zones(group: int) -> Statement:
-    """A poll that looks for a time to meet counts by them."""
+def _erase_zones(session: Session, group: int) -> None:
+    # An availability poll counts by time zone.
     counts = sa.exists().where(
         SEAT.c.person_id == PERSON.c.id,
         ROLL.c.seat_id == SEAT.c.id,
         POLL.c.id == ROLL.c.poll_id,
-        POLL.c.method == sa.literal("availability"),
+        POLL.c.method == "availability",
         POLL.c.ended_at.is_(None),
     )
     of_group = PERSON.c.id.in_(sa.select(SEAT.c.person_id).where(SEAT.c.group_id == group))
-    nobody = PERSON.c.name == sa.literal("")
-    return sa.update(PERSON).where(nobody, of_group, ~counts).values(zone=sa.literal(""))
+    session.exec(make_update(PERSON).where(PERSON.c.name == "", of_group, ~counts).values(zone=""))
 
 
 # Cards
 
 
-@writes
-def _redraw(person_id: int) -> Statement:
-    """The cards that may show the name."""
+def _select_cards_with_name(person_id: int) -> list[sa.Select[str]]:
+    """Return queries for the keys of the cards that may show a person's name."""
     # Cards show only these ballots by name. With all others, a hundred cards would be edited for nothing.
-    ballots = sa.select(BALLOT.c.poll_id).where(
-        is_theirs(BALLOT, person_id), BALLOT.c.choice.in_([sa.literal(choice) for choice in BY_NAME])
-    )
+    ballots = sa.select(BALLOT.c.poll_id).where(is_theirs(BALLOT, person_id), BALLOT.c.choice.in_(BY_NAME))
     queries = [sa.select(POLL.c.key).where(POLL.c.id.in_(ballots))]
     for table in metadata.tables.values():
         if any(not column.foreign_keys for column in naming(table)):
-            queries += _cards(table, is_theirs(table, person_id))
-    return _stale(sa.union_all(*queries))
+            queries += _select_cards(table, is_theirs(table, person_id))
+    return queries
 
 
-def _cards(table: sa.Table, rows: Condition) -> Iterator[sa.Select[tuple[str]]]:
-    """The keys of the cards that show these rows: their own, or those of what they belong to."""
+def _select_cards(table: sa.Table, rows: Condition) -> Iterator[sa.Select[str]]:
+    """Yield queries for the keys of the cards that show these rows: their own, or those of their parents."""
     if "key" in table.c:
         yield sa.select(table.c.key).where(rows)
     if table in CARDS:
         return
     for key in table.foreign_keys:
         if key.column.table is not table:
-            yield from _cards(key.column.table, key.column.in_(sa.select(key.parent).where(rows)))
+            yield from _select_cards(key.column.table, key.column.in_(sa.select(key.parent).where(rows)))
 
 
-def _stale(keys: sa.CompoundSelect[tuple[str]]) -> sa.Update:
+def _select_cards_with_text(group_id: int, number: int) -> list[sa.Select[str]]:
+    """Return queries for the keys of the cards that may show a participant's text, such as a reason to extend."""
+    subjects = sa.select(own_words.select_subjects(group_id, number).cte("about"))
+    return [
+        sa.select(table.c.key).where(table.c.group_id == group_id, short_id_in(table, letter).in_(subjects))
+        for table, letter in CARDS.items()
+    ]
+
+
+def _redraw_cards(session: Session, keys: list[sa.Select[str]]) -> None:
     state = sa.case((OUTBOX.c.state == SENT, PENDING), else_=OUTBOX.c.state)
-    return sa.update(OUTBOX).where(OUTBOX.c.card, OUTBOX.c.subject.in_(keys)).values(stale=True, state=state)
-
-
-def _done_about(table: sa.Table, letter: str) -> sa.Select[tuple[str]]:
-    in_group = table.c.group_id == sa.bindparam("group", type_=sa.Integer)
-    return sa.select(table.c.key).where(in_group, short_id_in(table, letter).in_(sa.select(ABOUT.c.subject)))
-
-
-# They may show what the person wrote: why they extended a poll that somebody else had opened, and the like.
-_REDRAW_DEEDS = Prepared(
-    _stale(sa.union_all(*(_done_about(table, letter) for table, letter in CARDS.items())))
-)
+    cards = make_update(OUTBOX).where(OUTBOX.c.card, OUTBOX.c.subject.in_(sa.union_all(*keys)))
+    session.exec(cards.values(stale=True, state=state))

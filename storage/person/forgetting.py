@@ -1,91 +1,92 @@
-"""People who have been in no group for a long time, and whether they were warned that their data will be erased."""
+"""Retention: people who have been in no group for a long time, and the warnings before their data is erased."""
 
 from datetime import datetime
-from typing import Any, Final
+from typing import Final
 
 import sqlalchemy as sa
+from sqlmodel import col, select
 
 from bot.people import Stage
 from bot.text import Text
 from storage import outbox
 from storage.db.base import Model, moment, personal, table
-from storage.db.prepared import Statement, upsert
-from storage.db.query import row, rows, writes
-from storage.db.transaction import Transaction
+from storage.db.session import Session
 from storage.groups.tables import GROUP, PERSON, SEAT
 from storage.record import ENTRY
 
 SWEEP: Final = "privacy sweep"
-"""The timer of each day."""
+"""The daily timer."""
 
 
-class Forgetting(Model):
+class Forgetting(Model, table=True):
+    """The countdown to a person's erasure, or their request to keep their data."""
+
+    __tablename__ = "forgetting"
+
     person_id: int = personal(
         Text("warnings before your data is erased"), foreign_key="person.id", primary_key=True
     )
     is_kept: bool = False
-    """They want their data kept, and said so `at`."""
+    """Whether they asked, at the time `at`, to keep their data."""
     at: datetime = moment()
     """When the warning was planned."""
     is_warned: bool = False
-    """It has arrived. Or there is nowhere to send it, and coordinators are told."""
+    """Whether the warning was delivered. It is also true if they have no account, and coordinators are notified."""
     days: int = 0
-    """On so many days since then the timer has run. A clock that leaps ahead adds one at most."""
+    """The number of days on which the timer has run since. A clock that jumps ahead adds at most one."""
     counted_at: datetime = moment()
 
 
-class ForgettingRow(Forgetting, table=True):
-    __tablename__ = "forgetting"
-
-
-FORGETTING = table(ForgettingRow)
+FORGETTING = table(Forgetting)
 WARNED = sa.select(FORGETTING.c.person_id).where(
     FORGETTING.c.person_id == sa.bindparam("person", type_=sa.Integer), ~FORGETTING.c.is_kept
 )
 """For `Overview.sought`."""
-_PUT = upsert(
-    ForgettingRow, ("person_id",), *(name for name in Forgetting.model_fields if name != "person_id")
-)
 
 
-def plan_sweep(tx: Transaction, at: datetime) -> None:
-    """The only one. An earlier start may have planned one by a wrong clock."""
-    outbox.cancel_timers(tx, SWEEP, "all")
-    outbox.add_timer(tx, SWEEP, "all", at)
+def plan_sweep(session: Session, at: datetime) -> None:
+    """Schedule the next sweep, replacing any other: an earlier start may have had a wrong clock."""
+    outbox.cancel_timers(session, SWEEP, "all")
+    outbox.add_timer(session, SWEEP, "all", at)
 
 
-def keep(tx: Transaction, forgetting: Forgetting) -> None:
-    tx.write(_PUT, **dict(forgetting))
+def keep(session: Session, forgetting: Forgetting) -> None:
+    """Store a new countdown or request, replacing the person's earlier one."""
+    session.merge(forgetting)
 
 
-@writes
-def drop(person_id: int) -> Statement:
-    return sa.delete(FORGETTING).where(FORGETTING.c.person_id == person_id)
+def drop(session: Session, person_id: int) -> None:
+    """Delete a person's countdown or request."""
+    session.exec(sa.delete(Forgetting).where(col(Forgetting.person_id) == person_id))
 
 
-@row(Forgetting)
-def of_person(person_id: int) -> Statement:
-    return sa.select(FORGETTING).where(FORGETTING.c.person_id == person_id)
+def of_person(session: Session, person_id: int) -> Forgetting | None:
+    """Return a person's countdown or request."""
+    return session.get(Forgetting, person_id)
 
 
-@rows(Forgetting)
-def under_way() -> Statement:
-    return sa.select(FORGETTING).where(~FORGETTING.c.is_kept)
+def under_way(session: Session) -> list[Forgetting]:
+    """List the running countdowns."""
+    return list(session.exec(select(Forgetting).where(~col(Forgetting.is_kept))))
 
 
-@rows(tuple)
-def of_group(group_id: int, at: datetime) -> Statement:
-    """Id and name of those who were in the group, and whose warning was planned `at`."""
-    theirs = SEAT.c.person_id == FORGETTING.c.person_id, SEAT.c.group_id == group_id
-    due = FORGETTING.c.at == at, ~FORGETTING.c.is_kept
-    return sa.select(SEAT.c.person_id, SEAT.c.name).where(*theirs, *due)
+def of_group(session: Session, group_id: int, at: datetime) -> list[tuple[int, str]]:
+    """List the person id and name of a group's former members whose warning was planned at a given time."""
+    query = (
+        sa.select(SEAT.c.person_id, SEAT.c.name)
+        .join(FORGETTING, FORGETTING.c.person_id == SEAT.c.person_id)
+        .where(SEAT.c.group_id == group_id, FORGETTING.c.at == at, ~FORGETTING.c.is_kept)
+    )
+    return [(person_id, name) for person_id, name in session.exec(query).all()]
 
 
-def _idle(since: Any) -> sa.Select[int]:
-    """People who have been in no open group `since` then, and have done nothing in one from outside. Who was erased
-    has no name."""
+def _select_idle(since: datetime) -> sa.Select[int]:
+    """Select the people who have neither been in an open group nor acted in one since a given time.
+
+    Erased people, who have no name, are left out.
+    """
     theirs = SEAT.c.person_id == PERSON.c.id
-    is_open = (GROUP.c.stage != sa.literal(Stage.CLOSED.value)) | (GROUP.c.last_at > since)
+    is_open = (GROUP.c.stage != Stage.CLOSED) | (GROUP.c.last_at > since)
     left_at = sa.func.coalesce(SEAT.c.until, SEAT.c.gone_at)
     was_in = sa.exists().where(
         theirs, GROUP.c.id == SEAT.c.group_id, is_open, left_at.is_(None) | (left_at > since)
@@ -96,16 +97,17 @@ def _idle(since: Any) -> sa.Select[int]:
     kept = sa.exists().where(
         FORGETTING.c.person_id == PERSON.c.id, FORGETTING.c.is_kept, FORGETTING.c.at > since
     )
-    is_old = PERSON.c.name != sa.literal(""), PERSON.c.created_at <= since
+    is_old = PERSON.c.name != "", PERSON.c.created_at <= since
     return sa.select(PERSON.c.id).where(*is_old, ~was_in, ~acted, ~kept)
 
 
-@row(int)
-def is_idle(person_id: int, since: datetime) -> Statement:
-    return _idle(since).where(PERSON.c.id == person_id)
+def is_idle(session: Session, person_id: int, since: datetime) -> bool:
+    """Return whether a person has been inactive since a given time, and has not asked to keep their data."""
+    return session.scalar(_select_idle(since).where(PERSON.c.id == person_id)) is not None
 
 
-@rows(int)
-def to_warn(since: datetime, most: int) -> Statement:
+def to_warn(session: Session, since: datetime, most: int) -> list[int]:
+    """List the ids of up to `most` people who have been inactive since a given time and have no countdown yet."""
     is_under_way = sa.exists().where(FORGETTING.c.person_id == PERSON.c.id, ~FORGETTING.c.is_kept)
-    return _idle(since).where(~is_under_way).order_by(PERSON.c.id).limit(most)
+    query = _select_idle(since).where(~is_under_way).order_by(PERSON.c.id).limit(most)
+    return list(session.scalars(query))

@@ -1,56 +1,57 @@
-"""Polls with a consequence, found by their purpose."""
+"""Queries for binding polls, which are found by their purpose."""
 
 from datetime import datetime
 
 import sqlalchemy as sa
+from sqlmodel import col, select
 
-from storage.db.prepared import Statement
-from storage.db.query import row, rows
-from storage.db.transaction import Transaction
+from storage.db.session import Session
 from storage.groups.tables import in_own_groups, is_in_own_group
 from storage.polls import ties
-from storage.polls.polls import POLL, PollBase
+from storage.polls.polls import POLL, PollBase, PollRow
+from storage.polls.states import State
 
 REQUEST, WORDING = "request", "wording"
-"""Purposes of which a group has several polls at a time. Their subjects begin with the key of a request, or a part."""
-
-_POLLS = sa.select(*(POLL.c[name] for name in PollBase.model_fields))
+"""The purposes that several open polls can have at once. Their subjects begin with the key of a request or a part."""
 
 FAILED = in_own_groups(POLL, POLL.c.failed_at.is_not(None))
 """For `Overview.sought`."""
 
 
-@rows(PollBase)
-def running(group_id: int, purpose: str) -> Statement:
-    """The open polls of the group that have this consequence."""
-    return _POLLS.where(
-        POLL.c.group_id == group_id, POLL.c.state == sa.literal("open"), POLL.c.purpose == purpose
-    )
+def running(session: Session, group_id: int, purpose: str) -> list[PollRow]:
+    """List a group's open polls with this purpose."""
+    query = select(PollRow).where(PollRow.group_id == group_id, PollRow.state == State.OPEN)
+    return list(session.exec(query.where(PollRow.purpose == purpose)))
 
 
-def running_about(tx: Transaction, group_id: int, purpose: str, subject: str) -> PollBase | None:
-    """The open poll that leaves no room for another one with this purpose and subject."""
-    for poll in running(tx, group_id, purpose):
+def running_about(session: Session, group_id: int, purpose: str, subject: str) -> PollRow | None:
+    """Return the open poll that rules out another one with this purpose and subject."""
+    for poll in running(session, group_id, purpose):
         if purpose not in (REQUEST, WORDING) or poll.subject.split()[0] == subject.split(maxsplit=1)[0]:
             return poll
     return None
 
 
-@row(PollBase)
-def last_about(purpose: str, subject: str) -> Statement:
-    """The newest poll with this consequence, over or not. No two groups have the same `subject`."""
-    return (
-        _POLLS.where(POLL.c.subject == subject, POLL.c.purpose == purpose).order_by(POLL.c.id.desc()).limit(1)
-    )
+def last_about(session: Session, purpose: str, subject: str) -> PollRow | None:
+    """Return the newest poll with this purpose and subject, in any state. Subjects are unique across groups."""
+    query = select(PollRow).where(PollRow.subject == subject, PollRow.purpose == purpose)
+    return session.exec(query.order_by(col(PollRow.id).desc()).limit(1)).first()
 
 
-@rows(PollBase)
-def failed_since(person_id: int, since: datetime) -> Statement:
-    """Polls whose consequence could not be carried out, in all groups of the person."""
-    return _POLLS.where(is_in_own_group(POLL, person_id), POLL.c.failed_at > since).order_by(POLL.c.failed_at)
+# Built once, for the inbox.
+_FAILED_SINCE = (
+    select(PollRow)
+    .where(is_in_own_group(POLL, sa.bindparam("person_id")), col(PollRow.failed_at) > sa.bindparam("since"))
+    .order_by(col(PollRow.failed_at))
+)
 
 
-def waits_for_draw(tx: Transaction, poll: PollBase) -> bool:
-    """Whether it ended in a tie that is not broken yet."""
-    tie = ties.of(tx, poll.id)
+def failed_since(session: Session, person_id: int, since: datetime) -> list[PollRow]:
+    """List the polls in a person's groups whose consequence failed after `since`, oldest first."""
+    return list(session.exec(_FAILED_SINCE, params={"person_id": person_id, "since": since}))
+
+
+def waits_for_draw(session: Session, poll: PollBase) -> bool:
+    """Return whether a poll ended in a tie that has not been broken yet."""
+    tie = ties.of(session, poll.id)
     return tie is not None and not tie.taken

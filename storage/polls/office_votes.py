@@ -7,23 +7,22 @@ from datetime import datetime
 from typing import Any, Final, NamedTuple
 
 import sqlalchemy as sa
+from sqlmodel import col, select
 
 from bot.frozen import frozen
 from bot.people import Invitation, Role
-from storage.db.prepared import Statement, insert
-from storage.db.query import one, rows
-from storage.db.transaction import Transaction
+from storage.db.session import Session
 from storage.delegations import HAS_OWN_ACCOUNT
 from storage.groups import marks
 from storage.groups.alternates import ALTERNATE
 from storage.groups.tables import GROUP, PRESENT, SEAT, STAKEHOLDER
 from storage.groups.voter_history import RECORD_PERIOD, VOTER_HISTORY, has_vote
 from storage.polls import elections, rolls
-from storage.polls.alternates import OffReason
 from storage.polls.elections import Stage
-from storage.polls.polls import POLL, PollBase
+from storage.polls.polls import PollBase, PollRow
 from storage.polls.purpose import Purpose
 from storage.polls.rolls import RollRow
+from storage.polls.states import OffReason, State
 from storage.polls.ties import TIE, UNBROKEN
 
 RECALL: Final = "recall"
@@ -70,28 +69,24 @@ def is_about_office(poll: Purpose) -> bool:
     return poll.purpose in _PURPOSES
 
 
-def get_vote(tx: Transaction, poll: PollBase) -> OfficeVote:
+def get_vote(session: Session, poll: PollBase) -> OfficeVote:
     """Return the office and the people that a poll is about."""
     if poll.purpose == RECALL:
         return OfficeVote(poll, Recall.parse(poll.subject).role, frozenset(poll.participants))
-    election = elections.by_key(tx, poll.subject)
-    everybody = elections.candidates(tx, election.id)
+    election = elections.by_key(session, poll.subject)
+    everybody = elections.candidates(session, election.id)
     parties = (each.participant for each in everybody if each.at_stake or each.stage == Stage.STANDS)
     return OfficeVote(poll, election.gives, frozenset(parties))
 
 
-@rows(PollBase)
-def _list_pending(group_id: int) -> Statement:
-    is_open = sa.select(POLL.c.id).where(POLL.c.group_id == group_id, POLL.c.state == sa.literal("open"))
-    is_tied = sa.select(TIE.c.poll_id).where(TIE.c.group_id == group_id, UNBROKEN)
-    query = sa.select(*(POLL.c[name] for name in PollBase.model_fields))
-    is_about = POLL.c.purpose.in_([sa.literal(purpose) for purpose in _PURPOSES])
-    return query.where(POLL.c.id.in_(sa.union_all(is_open, is_tied)), is_about).order_by(POLL.c.id)
-
-
-def list_pending(tx: Transaction, group_id: int) -> list[OfficeVote]:
+def list_pending(session: Session, group_id: int) -> list[OfficeVote]:
     """List a group's votes about an office that are open or await a tiebreak, oldest first."""
-    return [get_vote(tx, poll) for poll in _list_pending(tx, group_id)]
+    open_ids = select(PollRow.id).where(PollRow.group_id == group_id, PollRow.state == State.OPEN)
+    tied_ids = sa.select(TIE.c.poll_id).where(TIE.c.group_id == group_id, UNBROKEN)
+    query = select(PollRow).where(
+        col(PollRow.id).in_(sa.union_all(open_ids, tied_ids)), col(PollRow.purpose).in_(_PURPOSES)
+    )
+    return [get_vote(session, poll) for poll in session.exec(query.order_by(col(PollRow.id))).all()]
 
 
 # The voter roll
@@ -130,9 +125,10 @@ class Roll:
         return any(voter.number == participant for voter in self.voters)
 
 
-@rows(Voter)
-def _list_voters(group_id: int, record_date: datetime, opens: datetime, closes: datetime) -> Statement:
-    """Select the people who had a vote on the record date, each with their newest membership."""
+def _list_voters(
+    session: Session, group_id: int, record_date: datetime, opens: datetime, closes: datetime
+) -> tuple[Voter, ...]:
+    """List the people who had a vote on the record date, each with their newest membership."""
     then, own = SEAT.alias("then_seat"), SEAT.alias("own_seat")
     changed_since = VOTER_HISTORY.c.seat_id == then.c.id, VOTER_HISTORY.c.changed_at > record_date
     newest = sa.select(
@@ -151,7 +147,7 @@ def _list_voters(group_id: int, record_date: datetime, opens: datetime, closes: 
         ALTERNATE.c.seat_id == SEAT.c.id, ALTERNATE.c.ended_at.is_(None), ALTERNATE.c.accepted_at <= opens
     )
     stakeholder_id = on_record_date(VOTER_HISTORY.c.stakeholder_id, then.c.stakeholder_id)
-    return (
+    query = (
         sa.select(
             SEAT.c.id,
             SEAT.c.person_id,
@@ -163,7 +159,7 @@ def _list_voters(group_id: int, record_date: datetime, opens: datetime, closes: 
             ~(has_alternate & rolls.is_away(SEAT.c.id, opens, closes)),
             SEAT.c.gone_at.is_not(None) & ~SEAT.c.lost_role,
             PRESENT & has_vote(SEAT),
-            sa.case((SEAT.c.invitation != sa.literal(Invitation.NONE.value), SEAT.c.held_since)),
+            sa.case((SEAT.c.invitation != Invitation.NONE.value, SEAT.c.held_since)),
         )
         .select_from(then)
         .outerjoin(STAKEHOLDER, STAKEHOLDER.c.id == stakeholder_id)
@@ -179,34 +175,27 @@ def _list_voters(group_id: int, record_date: datetime, opens: datetime, closes: 
         )
         .order_by(then.c.id)
     )
+    voters = (Voter(*row) for row in session.exec(query).all())
+    # Two memberships of one person may have been merged since.
+    return tuple({voter.seat_id: voter for voter in voters}.values())
 
 
-@one(lambda created_at: created_at)
-def _get_founding_time(group_id: int) -> Statement:
-    return sa.select(GROUP.c.created_at).where(GROUP.c.id == group_id)
-
-
-def make_roll(tx: Transaction, group_id: int, opens: datetime, closes: datetime) -> Roll:
+def make_roll(session: Session, group_id: int, opens: datetime, closes: datetime) -> Roll:
     """Return the roll for a vote about an office that opens now.
 
     It has the voters of the record date, less those who have since left of their own accord. A group that did not
     exist then, or had a single voter, uses its current roll: nobody decides alone.
     """
-
-    def list_voters(day: datetime) -> tuple[Voter, ...]:
-        # Two memberships of one person may have been merged since.
-        return tuple({each.seat_id: each for each in _list_voters(tx, group_id, day, opens, closes)}.values())
-
     record_date = opens - RECORD_PERIOD
-    if _get_founding_time(tx, group_id) <= record_date and len(voters := list_voters(record_date)) > 1:
-        return Roll(voters, Counter())
-    return Roll(list_voters(opens), marks.unmet(tx, group_id))
+    founded_at = session.scalars(sa.select(GROUP.c.created_at).where(GROUP.c.id == group_id)).one()
+    if founded_at <= record_date:
+        voters = _list_voters(session, group_id, record_date, opens, closes)
+        if len(voters) > 1:
+            return Roll(voters, Counter())
+    return Roll(_list_voters(session, group_id, opens, opens, closes), marks.unmet(session, group_id))
 
 
-_ADD_VOTER = insert(RollRow, *RollRow.model_fields)
-
-
-def freeze_roll(tx: Transaction, poll_id: int, roll: Roll) -> None:
+def freeze_roll(session: Session, poll_id: int, roll: Roll) -> None:
     """Store the roll of a vote about an office."""
     entries = [
         {
@@ -218,11 +207,9 @@ def freeze_roll(tx: Transaction, poll_id: int, roll: Roll) -> None:
             "region": voter.region,
             "affiliation": voter.affiliation,
             "available": voter.is_available,
-            "off": OffReason.GONE.value if voter.is_gone else "",
-            "off_seq": 0,
-            "stands_for": 0,
-            "roles": (),
+            "off": OffReason.GONE if voter.is_gone else OffReason.NONE,
         }
         for voter in roll.voters
     ]
-    tx.write_many(_ADD_VOTER, entries)
+    if entries:
+        session.exec(sa.insert(RollRow), params=entries)

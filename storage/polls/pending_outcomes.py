@@ -1,20 +1,22 @@
-"""Closed polls whose outcome somebody has to declare."""
+"""Closed polls whose outcome a facilitator has yet to declare."""
 
 from datetime import datetime
 from typing import NamedTuple
 
 import sqlalchemy as sa
-from sqlmodel import Field
+from sqlmodel import Field, col, select
 
 from storage.db.base import Model, moment, table
-from storage.db.prepared import Statement, upsert
-from storage.db.query import row, rows, writes
-from storage.db.transaction import Transaction
+from storage.db.session import Session
+from storage.db.upsert import upsert
 from storage.groups.tables import FACILITATES, SEAT, in_own_groups
-from storage.polls.polls import IS_WHOLE, POLL, QUESTION
+from storage.polls.polls import IS_WHOLE, POLL, QUESTION, PollRow
+from storage.polls.states import State
 
 
 class AwaitedRow(Model, table=True):
+    """A poll or part whose outcome has been pending from `since` on, and must be declared by `due_at`."""
+
     __tablename__ = "awaited"
 
     poll_id: int = Field(foreign_key="poll.id", primary_key=True)
@@ -24,10 +26,12 @@ class AwaitedRow(Model, table=True):
 
 
 AWAITED = table(AwaitedRow)
+ANY = in_own_groups(AWAITED)
+"""For `Overview.sought`."""
 
 
 class PendingOutcome(NamedTuple):
-    """A poll that waits for its outcome."""
+    """A pending outcome, with the key and the question of its poll."""
 
     group_id: int
     since: datetime
@@ -36,55 +40,51 @@ class PendingOutcome(NamedTuple):
     question: str
 
 
-_AWAITED = sa.select(AWAITED.c.group_id, AWAITED.c.since, AWAITED.c.due_at, POLL.c.key, QUESTION).join_from(
-    AWAITED, POLL, POLL.c.id == AWAITED.c.poll_id
+_PENDING = (
+    sa.select(AWAITED.c.group_id, AWAITED.c.since, AWAITED.c.due_at, POLL.c.key, QUESTION)
+    .join_from(AWAITED, POLL, POLL.c.id == AWAITED.c.poll_id)
+    .order_by(AWAITED.c.since, AWAITED.c.poll_id)
 )
-_longest_first = AWAITED.c.since, AWAITED.c.poll_id
-ANY = in_own_groups(AWAITED)
-"""For `Overview.sought`."""
 
 
-@row(PendingOutcome)
-def of(poll_id: int) -> Statement:
-    """None where the poll does not wait for an outcome."""
-    return _AWAITED.where(AWAITED.c.poll_id == poll_id)
+def of(session: Session, poll_id: int) -> PendingOutcome | None:
+    """Return a poll's pending outcome, if it has one."""
+    row = session.exec(_PENDING.where(AWAITED.c.poll_id == poll_id)).first()
+    return PendingOutcome(*row) if row else None
 
 
-@rows(PendingOutcome)
-def within(group_id: int) -> Statement:
-    """The polls of a group that wait, the longest first."""
-    return _AWAITED.where(AWAITED.c.group_id == group_id, IS_WHOLE).order_by(*_longest_first)
+def within(session: Session, group_id: int) -> list[PendingOutcome]:
+    """List a group's pending outcomes, oldest first. Parts are left out."""
+    query = _PENDING.where(AWAITED.c.group_id == group_id, IS_WHOLE)
+    return [PendingOutcome(*row) for row in session.exec(query).all()]
 
 
-@rows(PendingOutcome)
-def for_person(person_id: int, most: int) -> Statement:
-    """The polls that wait in all groups where the person facilitates or coordinates."""
-    mine = (SEAT.c.group_id == AWAITED.c.group_id) & (SEAT.c.person_id == person_id) & FACILITATES
-    query = _AWAITED.join(SEAT, mine).where(IS_WHOLE)
-    return query.order_by(*_longest_first).limit(most)
+def for_person(session: Session, person_id: int, most: int) -> list[PendingOutcome]:
+    """List the pending outcomes in all groups that a person facilitates or coordinates, oldest first."""
+    own_seat = (SEAT.c.group_id == AWAITED.c.group_id) & (SEAT.c.person_id == person_id) & FACILITATES
+    query = _PENDING.join(SEAT, own_seat).where(IS_WHOLE).limit(most)
+    return [PendingOutcome(*row) for row in session.exec(query).all()]
 
 
-_KEEP = upsert(AwaitedRow, ("poll_id",), "group_id", "since", "due_at")
-
-
-def keep(tx: Transaction, poll_id: int, group_id: int, since: datetime, due_at: datetime) -> None:
-    """The poll waits for its outcome."""
-    tx.write(_KEEP, poll_id=poll_id, group_id=group_id, since=since, due_at=due_at)
-
-
-@writes
-def keep_parts(whole_id: int) -> Statement:
-    """So does each part of it that is not cancelled."""
-    waits = sa.select(POLL.c.id, AWAITED.c.group_id, AWAITED.c.since, AWAITED.c.due_at)
-    waits = waits.join_from(POLL, AWAITED, AWAITED.c.poll_id == POLL.c.part_of)
-    closed = POLL.c.part_of == whole_id, POLL.c.state == sa.literal("closed")
-    return sa.insert(AWAITED).from_select(
-        ["poll_id", "group_id", "since", "due_at"], waits.where(*closed), include_defaults=False
+def keep(session: Session, poll_id: int, group_id: int, since: datetime, due_at: datetime) -> None:
+    """Mark a poll's outcome as pending, replacing any earlier dates."""
+    session.exec(
+        upsert(session, AwaitedRow),
+        params={"poll_id": poll_id, "group_id": group_id, "since": since, "due_at": due_at},
     )
 
 
-@writes
-def forget(poll_id: int) -> Statement:
-    """It has one, or all its parts have."""
-    own = sa.select(POLL.c.id).where((POLL.c.id == poll_id) | (POLL.c.part_of == poll_id))
-    return sa.delete(AWAITED).where(AWAITED.c.poll_id.in_(own))
+def keep_parts(session: Session, whole_id: int) -> None:
+    """Mark the closed parts of a multipart poll as pending too, with the poll's dates."""
+    parts = (
+        sa.select(POLL.c.id, AWAITED.c.group_id, AWAITED.c.since, AWAITED.c.due_at)
+        .join_from(POLL, AWAITED, AWAITED.c.poll_id == POLL.c.part_of)
+        .where(POLL.c.part_of == whole_id, POLL.c.state == State.CLOSED)
+    )
+    session.exec(sa.insert(AWAITED).from_select(["poll_id", "group_id", "since", "due_at"], parts))
+
+
+def forget(session: Session, poll_id: int) -> None:
+    """Mark a poll and its parts as no longer pending."""
+    ids = select(PollRow.id).where((col(PollRow.id) == poll_id) | (col(PollRow.part_of) == poll_id))
+    session.exec(sa.delete(AwaitedRow).where(col(AwaitedRow.poll_id).in_(ids)))

@@ -1,4 +1,4 @@
-"""The columns of a poll that has a consequence."""
+"""The columns of a binding poll."""
 
 from datetime import datetime
 
@@ -9,20 +9,23 @@ from storage.db.base import KeptText, Model, moment
 
 
 class Purpose(Model):
+    """What is carried out automatically when a poll passes."""
+
     purpose: KeptText = Field(default="", sa_column_kwargs={"server_default": ""})
-    """Its consequence, by the name that a feature gave it. Empty: it has none."""
+    """The name that a feature gave to the consequence. Empty if there is none."""
     subject: KeptText = Field(default="", index=True, sa_column_kwargs={"server_default": ""})
-    """What that feature needs to carry it out, such as the key of a thing."""
+    """What that feature needs to carry it out, such as the key of an entity."""
     people: KeptText = Field(default="", sa_column_kwargs={"server_default": ""})
-    """The numbers of the participants whom it is about, with blanks between. Of a ranking: one for each answer."""
+    """The numbers of the participants whom the poll is about, separated by spaces. A ranking has one per option."""
     wording: KeptText = Field(default="", sa_column_kwargs={"server_default": ""})
-    """Its question with "participant 3" for each name, as the record has it. Empty: the question names nobody."""
+    """The question as the audit log has it, with "participant 3" for each name. Empty if it names nobody."""
     needs_half: bool = Field(default=False, sa_column_kwargs={"server_default": sa.false()})
-    """Half of all members must vote, however much time there is."""
+    """Whether half of all members must vote, however long the poll is open."""
     failure: KeptText = Field(default="", sa_column_kwargs={"server_default": ""})
-    """Why its consequence could not be carried out, as a packed reply."""
+    """Why the consequence could not be carried out, as a packed reply."""
     failed_at: datetime | None = moment(default=None, nullable=True)
 
     @property
     def participants(self) -> tuple[int, ...]:
+        """The numbers of the participants whom the poll is about."""
         return tuple(map(int, self.people.split()))

@@ -1,38 +1,36 @@
-"""Secret ballots: who voted and what was voted, kept apart, linked by a key that is destroyed.
+"""Secret ballots. Who voted and what they chose are stored apart, linked only by a secret that is later destroyed.
 
-While the poll is open, a vote is kept under a tag that only the poll's secret can compute from the seat. So
-it can be changed. Rows carry no moment, and their keys give no order. When the poll ends, the secret and all
-votes are deleted. What is left is who took part, and the result. If rankings end in a tie, we also keep how
-often each was cast (`storage.polls.ties`).
+While the poll is open, a ballot is stored under a tag that is computed from the seat and the poll's secret, so that
+its voter can change it. Rows have no timestamp, and their keys reveal no order. When the poll ends, the secret and all
+ballots are deleted, which leaves the turnout and the result. If a ranking ends in a tie, `storage.polls.ties` also
+keeps how often each ranking was cast.
 
-A PostgreSQL server writes a log of every change, which is kept for longer. So each vote is encrypted with the secret,
-and the secret lies in a table without a log (UNLOGGED). What the log has can be read by nobody once the secret is gone.
-A crash of the server empties that table, and storage/polls/secret_keys.py puts its content back.
+PostgreSQL keeps every change in its write-ahead log for longer than that. Each choice is therefore encrypted with the
+secret, which is stored in an UNLOGGED table. A server crash empties that table, and `secret_keys.py` restores it.
 """
 
 import base64
 import hmac
 from collections.abc import Iterator
 from hashlib import sha256
-from itertools import islice
 
 import sqlalchemy as sa
-from sqlmodel import Field
+from sqlmodel import Field, col, select
 
 from bot.auth import AuthLevel
 from bot.refusals import Refusal, Why
 from bot.text import Text
 from storage.db.base import KeptText, Model, table
-from storage.db.prepared import Prepared, Statement, delete, insert, insert_absent, upsert
-from storage.db.query import one, rows, writes
-from storage.db.transaction import Transaction
-from storage.polls.ballots import TURNOUT, TurnoutRow
-from storage.polls.polls import POLL
+from storage.db.session import Session
+from storage.db.upsert import insert_or_ignore, upsert
+from storage.polls.ballots import TURNED_OUT, TURNOUT, TurnoutRow
+from storage.polls.polls import PollRow
 from storage.polls.rolls import ROLL
+from storage.polls.states import State, Visibility
 
 
 class PollSecretRow(Model, table=True):
-    """The secret of an open secret poll, from which tags are computed, and with which votes are encrypted."""
+    """The secret of an open secret poll, from which its tags and its encryption key are derived."""
 
     __tablename__ = "poll_secret"
 
@@ -41,7 +39,7 @@ class PollSecretRow(Model, table=True):
 
 
 class SecretBallotRow(Model, table=True):
-    """An encrypted vote, under a tag that does not tell whose it is."""
+    """An encrypted choice, under a tag that does not reveal the voter."""
 
     __tablename__ = "secret_ballot"
     __table_args__ = ({"sqlite_with_rowid": False},)
@@ -54,191 +52,67 @@ class SecretBallotRow(Model, table=True):
 SECRET = table(PollSecretRow)
 SECRET_BALLOT = table(SecretBallotRow)
 LENGTH = 160
-"""Characters to which each vote is filled up, so that its length tells nothing. No choice is longer."""
+"""The length in characters to which each choice is padded, so that its size reveals nothing. No choice is longer."""
 NONCE = 12
+"""The length of a nonce, in bytes."""
 CHUNK = 500
-"""Ballots that are looked up at once; a bound on memory, and below every limit on bound values."""
+"""The number of ballots that are read at once. It bounds memory, and is below every limit on bound parameters."""
 
 
 @sa.event.listens_for(SECRET, "after_create")
-def _without_log(_table: sa.Table, connection: sa.Connection, **_options: object) -> None:
+def _set_unlogged(_table: sa.Table, connection: sa.Connection, **_options: object) -> None:
     if connection.dialect.name == "postgresql":
         connection.execute(sa.text(f"ALTER TABLE {SECRET.name} SET UNLOGGED"))
 
 
-_poll = sa.bindparam("poll", type_=sa.Integer)
-_tag = sa.bindparam("tag", type_=sa.String)
-_names = [f"tag{number}" for number in range(CHUNK)]
-
-_KEEP_SECRET = insert(PollSecretRow, "poll_id", "secret")
-_SECRET_OF = Prepared(sa.select(SECRET.c.secret).where(SECRET.c.poll_id == _poll), str)
-_FILE = upsert(SecretBallotRow, ("poll_id", "tag"), "choice")
-_TURN_OUT = insert_absent(TurnoutRow, "poll_id", "seat_id", "is_final", on=("poll_id", "seat_id"))
-_TAKE_OUT, _EMPTY_BOX = delete(SECRET_BALLOT, "poll_id", "tag"), delete(SECRET_BALLOT, "poll_id")
-_STAY_AWAY, _EMPTY_TURNOUT = delete(TURNOUT, "poll_id", "seat_id"), delete(TURNOUT, "poll_id")
-_FORGET_SECRET = delete(SECRET, "poll_id")
-_CHOICE = Prepared(
-    sa.select(SECRET_BALLOT.c.choice).where(SECRET_BALLOT.c.poll_id == _poll, SECRET_BALLOT.c.tag == _tag),
-    str,
-)
-_VOTERS = Prepared(
-    sa.select(TURNOUT.c.seat_id, ROLL.c.stakeholder)
-    .join_from(TURNOUT, ROLL, (ROLL.c.poll_id == TURNOUT.c.poll_id) & (ROLL.c.seat_id == TURNOUT.c.seat_id))
-    .where(TURNOUT.c.poll_id == _poll)
-    .order_by(TURNOUT.c.seat_id)
-)
-_CHOICES = Prepared(
-    sa.select(SECRET_BALLOT.c.tag, SECRET_BALLOT.c.choice).where(
-        SECRET_BALLOT.c.poll_id == _poll,
-        SECRET_BALLOT.c.tag.in_([sa.bindparam(name, type_=sa.String) for name in _names]),
-    )
-)
-
-
 def tag(secret: str, seat_id: int) -> str:
-    """Under which tag a seat's ballot is filed: nobody can tell the seat from it without the secret."""
+    """Compute the tag of a seat's ballot. Without the secret, it cannot be traced to the seat."""
     return hmac.digest(secret.encode(), f"tag|{seat_id}".encode(), "sha256").hex()
 
 
 class Cipher:
-    """AES-GCM with a key from the poll's secret. A vote that is moved to another tag cannot be read."""
+    """AES-GCM with a key derived from the poll's secret. A choice can be decrypted only under its own tag."""
 
     def __init__(self, secret: str) -> None:
-        from cryptography.hazmat.primitives.ciphers.aead import AESGCM  # It takes long to load.
+        from cryptography.hazmat.primitives.ciphers.aead import AESGCM  # Slow to import.
 
         self._cipher = AESGCM(sha256(f"choice|{secret}".encode()).digest())
 
     def sealed(self, choice: str, tag: str, once: str) -> str:
-        """`once` is never used again."""
+        """Encrypt a choice. The nonce is derived from `once`, which must never be reused."""
         nonce = sha256(once.encode()).digest()[:NONCE]
         return base64.b64encode(
             nonce + self._cipher.encrypt(nonce, choice.ljust(LENGTH).encode(), tag.encode())
         ).decode()
 
     def opened(self, sealed: str, tag: str) -> str:
+        """Decrypt a choice."""
         raw = base64.b64decode(sealed)
         return self._cipher.decrypt(raw[:NONCE], raw[NONCE:], tag.encode()).decode().rstrip()
 
 
-def keep_secret(tx: Transaction, poll_id: int, secret: str) -> None:
-    tx.changes_secrets = True
-    tx.write(_KEEP_SECRET, poll_id=poll_id, secret=secret)
+def keep_secret(session: Session, poll_id: int, secret: str) -> None:
+    """Store the secret of a poll that opens."""
+    session.changes_secrets = True
+    session.add(PollSecretRow(poll_id=poll_id, secret=secret))
 
 
-def secret_of(tx: Transaction, poll_id: int) -> str | None:
-    """The poll's secret; None when the poll is not secret, has not begun or has ended."""
-    return tx.row(_SECRET_OF, poll=poll_id)
+# Every secret vote runs this statement, so it is built once.
+_SECRET_OF = select(PollSecretRow.secret).where(PollSecretRow.poll_id == sa.bindparam("poll_id"))
 
 
-def cast(
-    tx: Transaction, poll_id: int, seat_id: int, choice: str, once: str, *, is_final: bool = False
-) -> None:
-    """Store the seat's ballot. `once` is a new key. The caller checks that there is no final ballot yet."""
-    secret = _secret(tx, poll_id)
-    filed = tag(secret, seat_id)
-    tx.write(_TURN_OUT, poll_id=poll_id, seat_id=seat_id, is_final=is_final)
-    tx.write(_FILE, poll_id=poll_id, tag=filed, choice=Cipher(secret).sealed(choice, filed, once))
+def secret_of(session: Session, poll_id: int) -> str | None:
+    """Return a poll's secret, or None if the poll is not secret, has not opened or has ended."""
+    return session.exec(_SECRET_OF, params={"poll_id": poll_id}).first()
 
 
-def remove(tx: Transaction, poll_id: int, seat_id: int) -> None:
-    """The seat has no ballot any more, and took no part."""
-    secret = _secret(tx, poll_id)
-    tx.write(_STAY_AWAY, poll_id=poll_id, seat_id=seat_id)
-    tx.write(_TAKE_OUT, poll_id=poll_id, tag=tag(secret, seat_id))
+def _get_secret(session: Session, poll_id: int) -> str:
+    """Return the secret of an open poll.
 
-
-def move(tx: Transaction, poll_id: int, old_seat_id: int, new_seat_id: int, once: str) -> None:
-    """Move a ballot to another seat. If that seat has a final ballot, the moved one is discarded."""
-    choice, was_final = _decrypt(tx, poll_id, old_seat_id), is_final(tx, poll_id, old_seat_id)
-    remove(tx, poll_id, old_seat_id)
-    if not is_final(tx, poll_id, new_seat_id):
-        remove(tx, poll_id, new_seat_id)
-        cast(tx, poll_id, new_seat_id, choice, once, is_final=was_final)
-
-
-@writes
-def set_final(group: int, seat: int) -> Statement:
-    """Make the seat's ballots in open polls final, because the seat passes to another person."""
-    is_open = sa.select(POLL.c.id).where(POLL.c.group_id == group, POLL.c.ended_at.is_(None))
-    return (
-        sa.update(TURNOUT)
-        .where(TURNOUT.c.poll_id.in_(is_open), TURNOUT.c.seat_id == seat)
-        .values(is_final=sa.true())
-    )
-
-
-@one(bool)
-def is_final(poll_id: int, seat_id: int) -> Statement:
-    """Return whether the seat has a ballot that nobody can read or change."""
-    return sa.select(
-        sa.exists().where(TURNOUT.c.poll_id == poll_id, TURNOUT.c.seat_id == seat_id, TURNOUT.c.is_final)
-    )
-
-
-def read_own_choice(tx: Transaction, poll_id: int, seat_id: int, auth: AuthLevel) -> str:
-    """Return a voter's own choice. This is the only way to read a single secret ballot.
-
-    It is empty without a ballot, after the close, for a final ballot, and below `AuthLevel.REPORTED_SESSION`.
+    Raises:
+        Refusal: The secret is `lost`. It will soon be restored, or everyone will be asked to vote again.
     """
-    return (
-        ""
-        if auth < AuthLevel.REPORTED_SESSION or is_final(tx, poll_id, seat_id)
-        else _decrypt(tx, poll_id, seat_id)
-    )
-
-
-def _decrypt(tx: Transaction, poll_id: int, seat_id: int) -> str:
-    secret = secret_of(tx, poll_id)
-    if secret is None:
-        return ""
-    filed = tag(secret, seat_id)
-    sealed = tx.row(_CHOICE, poll=poll_id, tag=filed)
-    return Cipher(secret).opened(sealed, filed) if sealed else ""
-
-
-def all_choices(tx: Transaction, poll_id: int) -> Iterator[tuple[str, str]]:
-    """(stakeholder group, choice) of every ballot: only for the count at the end.
-
-    A chunk of the roll at a time is in memory. Raises RuntimeError when somebody took part whose
-    ballot is not there: then nothing may be published.
-    """
-    secret = _secret(tx, poll_id)
-    cipher = Cipher(secret)
-    voters = tx.stream(_VOTERS, poll=poll_id)
-    while chunk := list(islice(voters, CHUNK)):
-        tags = [tag(secret, seat_id) for seat_id, _ in chunk]
-        bound = dict(zip(_names, tags, strict=False))
-        bound.update(dict.fromkeys(_names[len(tags) :], ""))
-        choices = dict(tx.stream(_CHOICES, poll=poll_id, **bound))
-        for (_, stakeholder), filed in zip(chunk, tags, strict=True):
-            if filed not in choices:
-                raise RuntimeError("a secret ballot is missing")
-            yield stakeholder, cipher.opened(choices[filed], filed)
-
-
-def empty(tx: Transaction, poll_id: int) -> None:
-    """Everybody has to vote anew: the ballots asked another question."""
-    tx.write(_EMPTY_BOX, poll_id=poll_id)
-    tx.write(_EMPTY_TURNOUT, poll_id=poll_id)
-
-
-def renew(tx: Transaction, poll_id: int, secret: str) -> None:
-    """Everybody has to vote anew, under another secret: votes were lost, or the old secret was."""
-    empty(tx, poll_id)
-    tx.write(_FORGET_SECRET, poll_id=poll_id)
-    keep_secret(tx, poll_id, secret)
-
-
-def destroy(tx: Transaction, poll_id: int) -> None:
-    """Deletes the secret and the ballots, also from the files. Who took part stays known; what they voted is gone."""
-    tx.changes_secrets = True
-    tx.write(_EMPTY_BOX, poll_id=poll_id)
-    tx.write(_FORGET_SECRET, poll_id=poll_id)
-
-
-def _secret(tx: Transaction, poll_id: int) -> str:
-    """Raises Refusal while it is lost: soon it is put back, or everybody is asked to vote again (`lost`)."""
-    secret = secret_of(tx, poll_id)
+    secret = secret_of(session, poll_id)
     if secret is None:
         raise Refusal(
             Text("This secret ballot cannot take votes right now. Try again in a minute."), Why.BUSY
@@ -246,8 +120,117 @@ def _secret(tx: Transaction, poll_id: int) -> str:
     return secret
 
 
-@rows(str)
-def lost() -> Statement:
-    """The keys of open secret polls that have no secret any more."""
-    is_open = POLL.c.state == sa.literal("open"), POLL.c.visibility == sa.literal("secret")
-    return sa.select(POLL.c.key).where(*is_open, ~sa.exists().where(SECRET.c.poll_id == POLL.c.id))
+def cast(
+    session: Session, poll_id: int, seat_id: int, choice: str, once: str, *, is_final: bool = False
+) -> None:
+    """Store the seat's ballot. `once` is a new key. The caller checks that there is no final ballot yet."""
+    secret = _get_secret(session, poll_id)
+    own_tag = tag(secret, seat_id)
+    session.exec(
+        insert_or_ignore(session, TurnoutRow, on=("poll_id", "seat_id")),
+        params={"poll_id": poll_id, "seat_id": seat_id, "is_final": is_final},
+    )
+    session.exec(
+        upsert(session, SecretBallotRow),
+        params={"poll_id": poll_id, "tag": own_tag, "choice": Cipher(secret).sealed(choice, own_tag, once)},
+    )
+
+
+def remove(session: Session, poll_id: int, seat_id: int) -> None:
+    """Delete a seat's ballot, and the fact that it voted."""
+    own_tag = tag(_get_secret(session, poll_id), seat_id)
+    turnout = col(TurnoutRow.poll_id) == poll_id, col(TurnoutRow.seat_id) == seat_id
+    ballot = col(SecretBallotRow.poll_id) == poll_id, col(SecretBallotRow.tag) == own_tag
+    session.exec(sa.delete(TurnoutRow).where(*turnout))
+    session.exec(sa.delete(SecretBallotRow).where(*ballot))
+
+
+def move(session: Session, poll_id: int, old_seat_id: int, new_seat_id: int, once: str) -> None:
+    """Move a ballot to another seat. If that seat has a final ballot, the moved one is discarded."""
+    choice, was_final = _decrypt(session, poll_id, old_seat_id), is_final(session, poll_id, old_seat_id)
+    remove(session, poll_id, old_seat_id)
+    if not is_final(session, poll_id, new_seat_id):
+        remove(session, poll_id, new_seat_id)
+        cast(session, poll_id, new_seat_id, choice, once, is_final=was_final)
+
+
+def set_final(session: Session, group: int, seat: int) -> None:
+    """Make the seat's ballots in open polls final, because the seat passes to another person."""
+    not_ended = select(PollRow.id).where(PollRow.group_id == group, col(PollRow.ended_at).is_(None))
+    own = col(TurnoutRow.poll_id).in_(not_ended), col(TurnoutRow.seat_id) == seat
+    session.exec(sa.update(TurnoutRow).where(*own).values(is_final=True))
+
+
+def is_final(session: Session, poll_id: int, seat_id: int) -> bool:
+    """Return whether the seat has a ballot that nobody can read or change."""
+    query = select(TurnoutRow.is_final).where(TurnoutRow.poll_id == poll_id, TurnoutRow.seat_id == seat_id)
+    return bool(session.exec(query).first())
+
+
+def read_own_choice(session: Session, poll_id: int, seat_id: int, auth: AuthLevel) -> str:
+    """Return a voter's own choice. This is the only way to read a single secret ballot.
+
+    It is empty without a ballot, after the close, for a final ballot, and below `AuthLevel.REPORTED_SESSION`.
+    """
+    if auth < AuthLevel.REPORTED_SESSION or is_final(session, poll_id, seat_id):
+        return ""
+    return _decrypt(session, poll_id, seat_id)
+
+
+def _decrypt(session: Session, poll_id: int, seat_id: int) -> str:
+    secret = secret_of(session, poll_id)
+    if secret is None:
+        return ""
+    own_tag = tag(secret, seat_id)
+    own = SecretBallotRow.poll_id == poll_id, SecretBallotRow.tag == own_tag
+    sealed = session.exec(select(SecretBallotRow.choice).where(*own)).first()
+    return Cipher(secret).opened(sealed, own_tag) if sealed else ""
+
+
+def all_choices(session: Session, poll_id: int) -> Iterator[tuple[str, str]]:
+    """Yield (stakeholder group, choice) for every ballot. Use it only for the final count.
+
+    Raises:
+        RuntimeError: The ballot of someone who voted is missing, so no result may be published.
+    """
+    secret = _get_secret(session, poll_id)
+    cipher = Cipher(secret)
+    voters = sa.select(TURNOUT.c.seat_id, ROLL.c.stakeholder).join_from(TURNOUT, ROLL, TURNED_OUT)
+    ballots = select(SecretBallotRow.tag, SecretBallotRow.choice).where(SecretBallotRow.poll_id == poll_id)
+    with session.exec(voters.where(TURNOUT.c.poll_id == poll_id).order_by(TURNOUT.c.seat_id)) as rows:
+        for chunk in rows.partitions(CHUNK):
+            stakeholders = {tag(secret, seat_id): stakeholder for seat_id, stakeholder in chunk}
+            # Sorted, so that a server that logs parameters does not see the tags in the order of the seats.
+            query = ballots.where(col(SecretBallotRow.tag).in_(sorted(stakeholders)))
+            choices = dict(session.exec(query).all())
+            for own_tag, stakeholder in stakeholders.items():
+                if own_tag not in choices:
+                    raise RuntimeError("a secret ballot is missing")
+                yield stakeholder, cipher.opened(choices[own_tag], own_tag)
+
+
+def empty(session: Session, poll_id: int) -> None:
+    """Delete a poll's ballots and turnout, so that everyone must vote again."""
+    session.exec(sa.delete(SecretBallotRow).where(col(SecretBallotRow.poll_id) == poll_id))
+    session.exec(sa.delete(TurnoutRow).where(col(TurnoutRow.poll_id) == poll_id))
+
+
+def renew(session: Session, poll_id: int, secret: str) -> None:
+    """Restart a poll under a new secret, after its ballots or its old secret were lost."""
+    empty(session, poll_id)
+    session.exec(sa.delete(PollSecretRow).where(col(PollSecretRow.poll_id) == poll_id))
+    keep_secret(session, poll_id, secret)
+
+
+def destroy(session: Session, poll_id: int) -> None:
+    """Delete a poll's secret and ballots, also from the database files. The turnout is kept."""
+    session.changes_secrets = True
+    session.exec(sa.delete(SecretBallotRow).where(col(SecretBallotRow.poll_id) == poll_id))
+    session.exec(sa.delete(PollSecretRow).where(col(PollSecretRow.poll_id) == poll_id))
+
+
+def lost(session: Session) -> list[str]:
+    """List the keys of the open secret polls whose secret is missing."""
+    has_secret = sa.exists().where(col(PollSecretRow.poll_id) == PollRow.id)
+    query = select(PollRow.key).where(PollRow.state == State.OPEN, PollRow.visibility == Visibility.SECRET)
+    return list(session.exec(query.where(~has_secret)))

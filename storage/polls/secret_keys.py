@@ -1,8 +1,8 @@
-"""The secrets of open polls once more, in a file beside a PostgreSQL database.
+"""A backup of the secrets of open polls, in a file beside a PostgreSQL database.
 
-Their table has no log there (storage/polls/secret_ballots.py), so a crash of the server empties it. Each instance keeps
-what is in it, and puts it back whenever it connects anew. Instances in one folder share the file. Others look now and
-then which polls are over.
+Their table is UNLOGGED (see `secret_ballots.py`), so a server crash empties it. Each instance copies the table to the
+file, and restores it whenever it reconnects. Instances in one directory share the file; others check periodically
+which polls have ended. This runs on the driver's connection, because it must finish before a session begins.
 """
 
 from __future__ import annotations
@@ -20,33 +20,35 @@ if TYPE_CHECKING:
     from storage.database import Database
 
 KEYS = ".keys"
-"""How the name of the file ends."""
-_ALL = "SELECT poll_id, secret FROM poll_secret"
-_PUT_BACK = """INSERT INTO poll_secret (poll_id, secret)
+"""The suffix of the file."""
+_SELECT_ALL = "SELECT poll_id, secret FROM poll_secret"
+_RESTORE = """INSERT INTO poll_secret (poll_id, secret)
  SELECT id, %(secret)s FROM poll WHERE id = %(poll)s AND state = 'open' AND visibility = 'secret'
  ON CONFLICT DO NOTHING"""
 
 
 def keep(database: Database, connection: Any) -> bool:
-    """Puts back what a crash of the server took, and keeps what the table has then. The secret of a poll that is over
-    goes from here, too. The connection commits by itself. Returns whether the file changed."""
-    with _locked(database) as file:
-        kept, there = _read(file), _there(connection)
-        if missing := kept.keys() - there.keys():
+    """Restore missing secrets from the file, then copy the table to the file. Return whether the file changed.
+
+    This also removes the secrets of ended polls from the file. `connection` must be in autocommit mode.
+    """
+    with _lock_file(database) as file:
+        kept, stored = _read(file), _fetch_secrets(connection)
+        if missing := kept.keys() - stored.keys():
             for poll in missing:
-                connection.execute(_PUT_BACK, {"poll": int(poll), "secret": kept[poll]})
-            there = _there(connection)
-        if there != kept:
-            _write(file, there)
-        return there != kept
+                connection.execute(_RESTORE, {"poll": int(poll), "secret": kept[poll]})
+            stored = _fetch_secrets(connection)
+        if stored != kept:
+            _write(file, stored)
+        return stored != kept
 
 
-def _there(connection: Any) -> dict[str, str]:
-    return {str(poll): secret for poll, secret in connection.execute(_ALL).fetchall()}
+def _fetch_secrets(connection: Any) -> dict[str, str]:
+    return {str(poll): secret for poll, secret in connection.execute(_SELECT_ALL).fetchall()}
 
 
 @contextmanager
-def _locked(database: Database) -> Iterator[int]:
+def _lock_file(database: Database) -> Iterator[int]:
     file = os.open(database.beside(KEYS), os.O_RDWR | os.O_CREAT, PRIVATE)
     try:
         fcntl.flock(file, fcntl.LOCK_EX)
@@ -65,7 +67,7 @@ def _read(file: int) -> Mapping[str, str]:
 
 
 def _write(file: int, secrets: Mapping[str, str]) -> None:
-    """In place, and as long as before: nothing is left behind it."""
+    """Overwrite the file in place, padded to its old length so that no earlier secret remains in it."""
     content = json.dumps(secrets).encode()
     os.pwrite(file, content.ljust(os.fstat(file).st_size), 0)
     os.fsync(file)

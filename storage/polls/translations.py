@@ -1,6 +1,6 @@
-"""One question in several languages. The first text counts, and what it says in others stands beside it.
+"""Translations of a poll. The original text is authoritative.
 
-The translations of a poll are a value of its row, so whoever reads the poll has them. They are JSON:
+They are stored as JSON in the poll's row, so that they need no further query:
 `{"fr": {"question": "Où ?", "options": ["Genève", "Lima"], "text": ""}}`.
 """
 
@@ -18,7 +18,7 @@ from bot.text.translated import Translated
 
 
 class Said(TypedDict):
-    """What a poll asks in one language. The `text` is empty if nobody translated it."""
+    """A poll's texts in one language. `text` is empty if it was not translated."""
 
     question: str
     options: Sequence[str]
@@ -29,48 +29,53 @@ Translations = Mapping[str, Said]
 """By language."""
 _Name = Literal["question", "text"]
 _END: Final = "\n"
-"""Stands behind the translations where a statement reads them with the text. JSON has no new line within."""
+"""Separates the translations from the original in `columns`. The stored JSON contains no line break."""
 
 
 @lru_cache(maxsize=256)  # Many people read the same poll.
 def read(stored: str) -> Translations:
+    """Parse the `translations` column."""
     found: Translations = json.loads(stored or "{}")
     return found
 
 
 def write(translations: Translations) -> str:
-    """As it is stored: empty without translations."""
+    """Serialize translations for their column, which is empty if there are none."""
     return json.dumps(translations, ensure_ascii=False) if translations else ""
 
 
 def told(poll: Mapping[str, Any]) -> Mapping[str, Any]:
-    """The values of a poll, with texts that each reader has in their own language."""
+    """Return a poll's column values with its question, text and options as `Translated` strings."""
+    if not poll["translations"]:
+        return poll
     others = read(poll["translations"])
     options = tuple(
         Translated(
-            option, {language: each["options"][at] for language, each in others.items() if each["options"]}
+            option,
+            {language: texts["options"][index] for language, texts in others.items() if texts["options"]},
         )
-        for at, option in enumerate(poll["options"])
+        for index, option in enumerate(poll["options"])
     )
-    question, text = (_translated(poll[name], name, others) for name in _NAMES)
+    question, text = (_make_translated(poll[name], name, others) for name in _NAMES)
     return {**poll, "question": question, "text": text, "options": options}
 
 
-def _translated(first: str, name: _Name, others: Translations) -> str:
-    return Translated(first, {language: each[name] for language, each in others.items() if each[name]})
+def _make_translated(first: str, name: _Name, others: Translations) -> str:
+    return Translated(first, {language: texts[name] for language, texts in others.items() if texts[name]})
 
 
 _NAMES: Final[tuple[_Name, ...]] = "question", "text"
 
 
 def columns(polls: sa.Table) -> tuple[sa.ColumnElement[str], ...]:
-    """The question and the text of a poll, for statements that read little else of it."""
-    end: sa.ColumnElement[str] = sa.literal_column(f"'{_END}'")
-    both = ((name, polls.c.translations + end + polls.c[name]) for name in _NAMES)
-    return tuple(sa.type_coerce(text, _Told(name)).label(name) for name, text in both)
+    """Build columns for the translated question and text, for statements that join a poll to something else."""
+    both = ((name, polls.c.translations + _END + polls.c[name]) for name in _NAMES)
+    return tuple(sa.type_coerce(text, _TranslatedText(name)).label(name) for name, text in both)
 
 
-class _Told(TypeDecorator[str]):
+class _TranslatedText(TypeDecorator[str]):
+    """A result type that turns the translations and the original text into one `Translated` string."""
+
     impl = sa.Text
     cache_ok = True
 
@@ -79,8 +84,8 @@ class _Told(TypeDecorator[str]):
         self.name = name
 
     def result_processor(self, dialect: sa.Dialect, coltype: object) -> Callable[[str], str]:
-        def told(value: str) -> str:
+        def parse(value: str) -> str:
             stored, _, first = value.partition(_END)
-            return _translated(first, self.name, read(stored)) if stored else first
+            return _make_translated(first, self.name, read(stored)) if stored else first
 
-        return told
+        return parse

@@ -225,6 +225,7 @@ async def test_who_lost_the_role_does_not_vote_from_another_server(town: Town) -
     assert (await eve.presses("Take my vote back", details.data)).text == refused
 
 
+@pytest.mark.logs_errors("look_fault")
 async def test_a_fault_of_ours_does_not_end_the_looks(rig: Rig, caplog: pytest.LogCaptureFixture) -> None:
     class Stumbling(Lookout[Any]):
         tries = 0

@@ -7,6 +7,7 @@ import logging
 from collections.abc import AsyncIterator
 from dataclasses import dataclass
 from datetime import timedelta
+from typing import Any
 
 import pytest
 import sqlalchemy as sa
@@ -20,7 +21,6 @@ from bot.system import VirtualClock
 from bot.text import Text
 from storage import outbox, undelivered
 from storage.db.numbers import next_number
-from storage.db.prepared import Prepared
 from storage.groups import groups
 from storage.session import Session
 from tests.engine import tea
@@ -31,11 +31,10 @@ BROKEN = RuntimeError("the vendor's library stumbled")
 SILENT = TimeoutError()
 
 
-GIVEN_UP: Prepared[tuple[str, str]] = Prepared(
+GIVEN_UP: Any = (
     sa.select(outbox.OUTBOX.c.subject, outbox.OUTBOX.c.trouble)
     .where(outbox.OUTBOX.c.state == outbox.PARKED)
-    .order_by(outbox.OUTBOX.c.id),
-    lambda subject, why: (subject, why),
+    .order_by(outbox.OUTBOX.c.id)
 )
 
 
@@ -86,7 +85,7 @@ class Post:
 
     async def parked(self) -> list[tuple[str, str]]:
         """What was given up: its subject, and why."""
-        return await self.room.store.read(lambda tx: tx.rows(GIVEN_UP))
+        return await self.room.store.read(lambda tx: [(subject, why) for subject, why in tx.exec(GIVEN_UP)])
 
     async def restarts(self) -> None:
         await self.room.close()

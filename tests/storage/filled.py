@@ -65,7 +65,7 @@ async def _add_the_rest(world: World) -> None:
     hook = webhooks.Webhook(
         key="h00k", group_id=1, number=1, host="example.org", since=world.now, owner_number=1
     )
-    await world.app.store.write(lambda tx: webhooks.add(tx, hook))
+    await world.app.store.write(lambda tx: tx.add(hook))
     await world.app.store.write(lambda tx: webhooks.hear(tx, hook.key, "D-1", "d1gest", is_done=False))
     kept = forgetting.Forgetting(person_id=2, is_kept=True, at=world.now, counted_at=world.now)
     await world.app.store.write(lambda tx: forgetting.keep(tx, kept))

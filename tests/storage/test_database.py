@@ -10,26 +10,24 @@ import pytest
 import sqlalchemy as sa
 
 from storage.database import Database, head_version
-from storage.db.prepared import Prepared, insert_new
 from storage.db.trouble import Kind, StorageTrouble
 from storage.groups.tables import PERSON, PersonRow
 from storage.session import Session
 from storage.store import Store
 from tests.world import START
 
-_ADD = insert_new(PersonRow, "name", "language", "zone", "created_at")
-_FORGET = Prepared(sa.delete(PERSON).where(PERSON.c.id == sa.bindparam("which", type_=sa.Integer)))
-_CREATED = Prepared(sa.select(PERSON.c.created_at).order_by(PERSON.c.id))
+_FORGET = sa.delete(PERSON).where(PERSON.c.id == sa.bindparam("which", type_=sa.Integer))
+_CREATED = sa.select(PERSON.c.created_at).order_by(PERSON.c.id)
 
 
 def add(tx: Session, created_at: datetime = START) -> int:
-    return tx.write_new(_ADD, name="zoe", language="", zone="", created_at=created_at)
+    return tx.save(PersonRow(name="zoe", language="", zone="", created_at=created_at)).id
 
 
 async def test_the_number_of_a_row_is_never_given_twice(store: Store) -> None:
     """An old button must never act on a new thing."""
     first = await store.write(add)
-    await store.write(lambda tx: tx.write(_FORGET, which=first))
+    await store.write(lambda tx: tx.exec(_FORGET, params={"which": first}).rowcount)
     assert await store.write(add) > first
 
 
@@ -44,15 +42,15 @@ async def test_the_number_of_a_row_is_never_given_twice(store: Store) -> None:
 )
 async def test_a_moment_comes_back_as_it_was(store: Store, moment: datetime) -> None:
     await store.write(lambda tx: add(tx, moment))
-    ((found,),) = await store.read(lambda tx: tx.rows(_CREATED))
+    ((found,),) = await store.read(lambda tx: list(tx.exec(_CREATED)))
     assert found == moment
     assert found.tzinfo is UTC
 
 
 async def test_a_moment_without_a_zone_is_refused(store: Store) -> None:
-    with pytest.raises(ValueError, match="without a zone"):
+    with pytest.raises(sa.exc.StatementError, match="without a zone"):
         await store.write(lambda tx: add(tx, datetime(2026, 12, 1)))  # noqa: DTZ001 - that is the point
-    assert await store.read(lambda tx: tx.rows(_CREATED)) == []
+    assert await store.read(lambda tx: list(tx.exec(_CREATED))) == []
 
 
 def test_one_bot_at_a_time_uses_a_file(tmp_path: Path) -> None:

@@ -9,15 +9,14 @@ from collections.abc import Callable
 from contextlib import closing
 from itertools import count
 from pathlib import Path
-from typing import Any
 
 import pytest
+import sqlalchemy as sa
 
 from adapters.console.stage import MAIN, account, where
 from bot.app.wiring import build
 from bot.boundary import Door, PlatformFacts, Reply, Request
 from bot.system import VirtualClock
-from storage.session import Session
 from storage.tables import metadata
 from tests.storage.forks import forked
 from tests.stories.test_privacy import SAID, lived, traces
@@ -40,25 +39,22 @@ def contents(path: Path) -> dict[str, list[str]]:
         }
 
 
-def deadly(write: Callable[..., Any], left: list[int]) -> Callable[..., Any]:
-    """The same, until none is left."""
+def deadly(left: int) -> Callable[..., None]:
+    """Lets so many writes pass."""
 
-    def writes(*given: Any, **values: Any) -> Any:
-        if left[0] == 0:
+    def before_statement(_connection: object, statement: sa.Executable, *_: object) -> None:
+        nonlocal left
+        if statement.is_dml and (left := left - 1) < 0:
             os._exit(DIED)
-        left[0] -= 1
-        return write(*given, **values)
 
-    return writes
+    return before_statement
 
 
 async def erase(path: Path, writes: int | None) -> None:
     """Dies after so many writes, or when it has answered, before anything is posted. With None it lives to the end."""
-    app = build(f"sqlite:///{path}", {}, clock=VirtualClock(START))
     if writes is not None:
-        left = [writes]
-        for name in ("write", "write_new", "write_many"):
-            setattr(Session, name, deadly(getattr(Session, name), left))
+        sa.event.listen(sa.Engine, "before_execute", deadly(writes))
+    app = build(f"sqlite:///{path}", {}, clock=VirtualClock(START))
     answer = await app.engine.handle(ERASE)
     assert isinstance(answer, Reply)
     assert answer.accepted

@@ -154,7 +154,7 @@ async def test_a_fault_of_the_disk_is_told_though_sqlite_has_ended_the_transacti
     store = Store(database)
 
     def fail(tx: Session) -> None:
-        tx._connection.execute("ROLLBACK")  # SQLite does this by itself.
+        tx.connection().exec_driver_sql("ROLLBACK")  # SQLite does this by itself.
         raise sqlite3.OperationalError("disk I/O error")
 
     try:

@@ -13,8 +13,7 @@ import sqlalchemy as sa
 from bot.addresses import AccountRef
 from bot.ports import Unavailable
 from storage import answers
-from storage.db.prepared import Prepared, insert
-from storage.groups.tables import PERSON, AccountRow
+from storage.groups.tables import PERSON, AccountRow, GroupRow
 from storage.session import Session
 from storage.store import BATCH, READERS, Store
 from tests.engine import tea
@@ -177,7 +176,7 @@ async def test_what_was_gathered_by_one_who_failed_is_not_written(store: Store) 
 
 async def test_a_row_that_cannot_be_written_at_the_end_fails_only_its_own(store: Store) -> None:
     def same(tx: Session) -> str:
-        tx.gather(answers._REMEMBER, id="same", at=START, answer="answer")
+        tx.defer(answers._INSERT_REQUEST, {"id": "same", "at": START, "answer": "answer"})
         return "kept"
 
     group = await make_group(store)
@@ -246,7 +245,7 @@ async def test_a_connection_that_is_broken_for_good_is_replaced(store: Store) ->
 
     def breaks(tx: Session) -> None:
         count(tx, group)
-        tx._connection.close()
+        tx.connection().connection.dbapi_connection.close()  # type: ignore[union-attr]
         raise LookupError
 
     with pytest.raises(LookupError):
@@ -298,9 +297,7 @@ async def test_who_asks_from_a_loop_that_is_gone_harms_nobody(store: Store) -> N
 
 
 # Readers
-
-_ADD_ACCOUNT = insert(AccountRow, "ref", "person_id")
-_NAMES = Prepared(sa.select(PERSON.c.name), str)
+_NAMES = sa.select(PERSON.c.name)
 
 
 async def test_readers_cannot_write(store: Store) -> None:
@@ -309,7 +306,7 @@ async def test_readers_cannot_write(store: Store) -> None:
         lambda tx: count(tx, group),
         lambda tx: answers.remember(tx, "gathered", START, "answer"),
         lambda tx: tx.at_end("key", lambda: None),
-        lambda tx: tx.write_many(_ADD_ACCOUNT, [{"ref": "console:local/zoe", "person_id": 1}]),
+        lambda tx: tx.add(AccountRow(ref="console:local/zoe", person_id=1)),
     ]
     for write in writes:
         with pytest.raises(RuntimeError, match="declared to read only"):
@@ -478,14 +475,57 @@ async def test_no_update_is_lost(store: Store) -> None:
 
 async def test_foreign_keys_hold(store: Store) -> None:
     with pytest.raises(Exception, match=r"(?i)foreign key"):
-        await store.write(lambda tx: tx.write(_ADD_ACCOUNT, ref="console:local/zoe", person_id=99))
+        await store.write(lambda tx: tx.add(AccountRow(ref="console:local/zoe", person_id=99)))
 
 
 async def test_unique_rules_hold(store: Store) -> None:
     def add(tx: Session) -> None:
         tx.person_of(AccountRef("console", "local", "zoe"), "zoe", START)
-        tx.write(_ADD_ACCOUNT, ref="console:local/zoe", person_id=1)
+        tx.add(AccountRow(ref="console:local/zoe", person_id=1))
 
     with pytest.raises(Exception, match=r"(?i)unique"):
         await store.write(add)
-    assert await store.read(lambda tx: tx.rows(_NAMES)) == []
+    assert await store.read(lambda tx: list(tx.scalars(_NAMES))) == []
+
+
+# Rows
+
+
+async def test_a_changed_row_counts_as_a_write_before_it_is_flushed(store: Store) -> None:
+    """Else the answer would not be kept, and a request that comes twice would be done twice."""
+    group = await make_group(store)
+
+    def rename(tx: Session) -> bool:
+        tx.get_one(GroupRow, group).name = "new"
+        return tx.wrote
+
+    assert await store.write(rename)
+    assert (await store.read(lambda tx: tx.get_one(GroupRow, group))).name == "new"
+
+
+async def test_the_next_command_does_not_save_what_a_refused_one_changed(store: Store) -> None:
+    group = await make_group(store)
+
+    def refused(tx: Session) -> None:
+        tx.get_one(GroupRow, group).name = "new"
+        raise LookupError
+
+    first, second = await together(store, refused, lambda tx: count(tx, group))
+    assert (type(first), second) == (LookupError, 1)
+    assert (await store.read(lambda tx: tx.get_one(GroupRow, group))).name == "main"
+
+
+async def test_a_returned_row_is_not_changed_by_the_next_command(store: Store) -> None:
+    group = await make_group(store)
+
+    def rename(tx: Session) -> None:
+        tx.get_one(GroupRow, group).name = "new"
+
+    row, _ = await together(store, lambda tx: tx.get_one(GroupRow, group), rename)
+    assert row.name == "main"
+
+
+async def test_an_error_does_not_tell_the_values_of_its_statement(store: Store) -> None:
+    with pytest.raises(sa.exc.IntegrityError) as raised:
+        await store.write(lambda tx: tx.add(AccountRow(ref="console:local/zoe", person_id=99)))
+    assert "zoe" not in str(raised.value)

@@ -6,7 +6,6 @@ import pytest
 import sqlalchemy as sa
 
 from bot.ports import ADDRESSES, Unavailable
-from storage.db.prepared import Prepared
 from storage.session import Session
 from storage.store import Store
 from storage.vault import VAULT, StoredVault, forget
@@ -15,13 +14,11 @@ SECRET = "a long and random text"
 
 
 async def rows(store: Store) -> list[tuple[str, ...]]:
-    return await store.read(
-        lambda tx: tx.rows(Prepared(sa.select(VAULT.c.space, VAULT.c.key, VAULT.c.value)))
-    )
+    return await store.read(lambda tx: list(tx.exec(sa.select(VAULT.c.space, VAULT.c.key, VAULT.c.value))))
 
 
 def forget_all(tx: Session, space: str) -> None:
-    tx.write(Prepared(sa.delete(VAULT).where(VAULT.c.space.startswith(space))))
+    tx.exec(sa.delete(VAULT).where(VAULT.c.space.startswith(space)))
 
 
 async def test_what_was_put_is_found_again_and_can_be_forgotten(store: Store) -> None:
@@ -69,8 +66,8 @@ async def test_another_key_reads_nothing(store: Store) -> None:
 async def test_a_row_means_nothing_in_another_place(store: Store) -> None:
     vault = StoredVault(store, SECRET)
     await vault.put("slack", "T1", "xoxb-1")
-    moved = Prepared(sa.update(VAULT).values(key="T2"))
-    await store.write(lambda tx: tx.write(moved))
+    moved = sa.update(VAULT).values(key="T2")
+    await store.write(lambda tx: tx.exec(moved).rowcount)
     with pytest.raises(Unavailable, match="does not stand where it was put"):
         await vault.get("slack", "T2")
 

@@ -55,7 +55,7 @@ async def list_roll(world: World, poll: str) -> set[str]:
         found = polls.by_number(tx, group_here(tx), int(poll.removeprefix("P-")), None)
         assert found is not None
         names = record.names(tx, found.group_id)
-        return {names[int(n)] for *_, numbers in rolls.participants(tx, found.id) for n in numbers.split(",")}
+        return {names[n] for *_, numbers in rolls.participants(tx, found.id) for n in numbers}
 
     return await world.reads(look)
 

@@ -30,7 +30,11 @@ async def chartered(world: World, joining: JoinPolicy = JoinPolicy.APPROVED) -> 
 
 async def formed(world: World) -> None:
     """The group here is not forming any more, as if its first poll had closed."""
-    await world.app.store.write(lambda tx: groups.change(tx, group_here(tx), stage=Stage.ACTIVE.value))
+
+    def activate(tx: Session) -> None:
+        groups.get_row(tx, group_here(tx)).stage = Stage.ACTIVE
+
+    await world.app.store.write(activate)
 
 
 def group_here(tx: Session) -> int:

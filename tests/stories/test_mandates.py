@@ -374,30 +374,54 @@ OFFICE_COLUMNS = {"role", "votes", "term_until", "terms", "mandate_poll_id", "ma
 VOTER_COLUMNS = {"stakeholder_id", "affiliation", "pending"}
 
 
+GUARDED_COLUMNS = {"seats.get_row": OFFICE_COLUMNS | VOTER_COLUMNS, "seats.edit_voter": OFFICE_COLUMNS}
+"""By the function that returned a membership's row, the attributes that only `storage.offices` may assign."""
+
+
 def list_office_writes(source: str) -> list[str]:
-    """List the calls that write an office, or that change a voter without keeping the history."""
+    """List the code that writes an office, or that changes a voter without keeping the history."""
     found = []
-    for call in (node for node in ast.walk(ast.parse(source)) if isinstance(node, ast.Call)):
-        function, keywords = ast.unparse(call.func), {each.arg for each in call.keywords}
-        if function == "seats.change":
-            is_write = bool(keywords & {None, *OFFICE_COLUMNS, *VOTER_COLUMNS})
-        elif function == "seats.take":
-            is_write = bool(keywords & OFFICE_COLUMNS) or ast.unparse(call.args[5]) not in (
-                "Role.MEMBER",
-                "base_role",
-            )
-        else:
-            is_update = function == "seats.update_voter" or function.startswith("sa.update(SEAT)")
-            is_write = is_update and bool(keywords & OFFICE_COLUMNS)
-        if is_write:
-            found.append(ast.unparse(call))
+    for function in ast.walk(ast.parse(source)):
+        if isinstance(function, ast.FunctionDef | ast.AsyncFunctionDef):
+            found += [ast.unparse(node) for node in ast.walk(function) if is_office_write(node, function)]
     return found
 
 
+def is_office_write(node: ast.AST, function: ast.AST) -> bool:
+    if isinstance(node, ast.Attribute) and isinstance(node.ctx, ast.Store):
+        # The row is either the call itself, or a variable that was assigned its result.
+        origins = [node.value] + [
+            other.value
+            for other in ast.walk(function)
+            if isinstance(other, ast.Assign) and ast.unparse(other.targets[0]) == ast.unparse(node.value)
+        ]
+        getters = (ast.unparse(origin.func) for origin in origins if isinstance(origin, ast.Call))
+        return any(node.attr in GUARDED_COLUMNS.get(getter, ()) for getter in getters)
+    if not isinstance(node, ast.Call):
+        return False
+    called = ast.unparse(node.func)
+    if called == "seats.take":
+        return ast.unparse(node.args[5]) not in ("Role.MEMBER", "base_role")
+    is_update = any(name in called for name in ("update(SEAT)", "update(SeatRow)", "_update_group("))
+    return is_update and any(keyword.arg in OFFICE_COLUMNS for keyword in node.keywords)
+
+
+@pytest.mark.parametrize(
+    "statement",
+    [
+        "seats.get_row(tx, 1).term_until = None",
+        "row = seats.get_row(tx, 1); row.name, row.pending = name, False",
+        "row = seats.edit_voter(tx, 1, now); row.role = role",
+        "sa.update(SEAT).where(x).values(role=role)",
+        "sa.update(SeatRow).where(x).values(votes=False)",
+        "seats.take(tx, 1, 1, 1, name, Role.COORDINATOR, now)",
+    ],
+)
+def test_a_write_to_an_office_is_detected(statement: str) -> None:
+    assert list_office_writes(f"def handle(): {statement}")
+
+
 def test_only_the_offices_module_writes_a_role_or_a_term() -> None:
-    assert list_office_writes(
-        "seats.change(tx, 1, term_until=None); sa.update(SEAT).where(x).values(role=r)"
-    )[1:]
     paths = (
         path
         for package in ("adapters", "bot", "commands", "storage")

@@ -96,12 +96,10 @@ class Snapshot:
 def take_snapshot(tx: Session, now: datetime) -> Snapshot:
     pending = {vote.poll.short: vote.poll for vote in office_votes.list_pending(tx, 1)}
     on_roll = {
-        short: frozenset(
-            int(n) for *_, numbers in rolls.participants(tx, poll.id) for n in numbers.split(",")
-        )
+        short: frozenset(n for *_, numbers in rolls.participants(tx, poll.id) for n in numbers)
         for short, poll in pending.items()
     }
-    (newest,), (entry,) = polls.listed(tx, 1, "", None, 1), record.latest(tx, 1, most=1)
+    (newest,), (entry,) = polls.listed(tx, 1, None, None, 1), record.latest(tx, 1, most=1)
     sitting = {seat.person_id: seat for seat in seats.sitting(tx, 1)}
     return Snapshot(now, sitting, pending, on_roll, newest.number, entry.seq)
 

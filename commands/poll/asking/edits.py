@@ -114,7 +114,7 @@ def save(
     if not effect.affected and (kind is ChangeKind.TRANSLATED or not (had_silence or is_answered(tx, poll))):
         return
     for poll_id in {poll.id, whole_id}:
-        polls.add_change(tx, poll_id, seq, kind.value, call.seat.number, edit.to_json())
+        polls.add_change(tx, poll_id, seq, kind, call.seat.number, edit.to_json())
     before = "" if kind is ChangeKind.CORRECTED else poll.readings
     if poll.visibility == Visibility.SECRET:
         if effect.asked_again:

@@ -29,7 +29,7 @@ def came_late(call: Call[Session], command: CameLate) -> Reply:
         or outbox.how_many_posted(tx, CARD, poll.key) > 1
     ):
         return Reply(())
-    polls.change(tx, poll.id, late=True)
+    polls.get_row(tx, poll.id).late = True
     asker = polls.opener_id(tx, poll)
     if asker is not None:
         notifications.wake(tx, asker, call.at, urgent=True)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping
 from dataclasses import replace
 from datetime import datetime
 from typing import Any
@@ -32,7 +32,6 @@ from commands.poll.comments import everybody
 from commands.poll.details import MOST_OPEN, roll_as_json, roll_of, rules_of, seats_of
 from commands.poll.managing import add_entry
 from commands.poll.rules.methods import Method
-from commands.poll.rules.part_lists import PartText
 from commands.poll.rules.terms import KeptPlaces, RollSize, Rules, roll_total
 from commands.poll.values import CARD, MIN_DURATION_FOR_REMINDER, REMINDER, State, Visibility
 from commands.poll.views import card, page
@@ -65,8 +64,10 @@ MORE_DAYS = Text("More time to vote")
 """The reason in the record if the person who asked gives a short poll more days at once."""
 
 
-def open_poll(call: Call[Session], command: Open, **more: int | str) -> Reply:
-    """`more`: what only calls have, such as the meeting that asks those who were absent."""
+def open_poll(
+    call: Call[Session], command: Open, *, follows: int = 0, together: bool = False, agreed_in: str = ""
+) -> Reply:
+    """Open or schedule a poll. The keyword arguments are the columns of `PollRow` that only calls set."""
     must_have_poll_left(call)
     if command.mention:
         mentions.must_be_allowed(call)
@@ -80,12 +81,10 @@ def open_poll(call: Call[Session], command: Open, **more: int | str) -> Reply:
     if not command.again:
         must_be_new(tx, ready.poll, again=True)
     poll = add_poll(call, ready)
-    if more:
-        polls.change(tx, poll.id, **more)
-    if command.mention:
-        polls.change(call.tx, poll.id, mentions=True)
+    row = polls.get_row(tx, poll.id)
+    row.follows, row.together, row.agreed_in, row.mentions = follows, together, agreed_in, command.mention
     if series is not None:
-        repeats.add(tx, series.of_first(poll.id))
+        tx.add(series.of_first(poll.id))
     if poll.opens_at > call.at:
         outbox.add_timer(tx, Start.path, poll.key, poll.opens_at)
         add_entry(call, poll, "poll.scheduled", call.seat.number, facts_of(tx, poll))
@@ -202,24 +201,8 @@ def add_poll(call: Call[Session], ready: Draft) -> Poll:
     number = numbers.next_number(tx, call.group.id, "poll")
     poll = polls.add(tx, ready.poll.model_copy(update={"number": number}))
     charters.open_under(tx, poll.id, bounds.kept.id, bounds.kind, applies=ready.applies)
-    _add_parts(tx, poll, ready.parts)
+    parts.add(tx, poll, [parts.NewPart(part.number, part.title, part.text) for part in ready.parts])
     return poll
-
-
-def _add_parts(tx: Session, whole: Poll, told: Iterable[PartText]) -> None:
-    """Stores them beside the whole, which is not open yet."""
-    is_graded = whole.method == Method.SCORE
-    own = (
-        {
-            "part": each.number,
-            "question": each.title,
-            "text": each.text,
-            "options": (each.title,) if is_graded else (),
-        }
-        for each in told
-    )
-    if whole.parts:
-        parts.add(tx, whole, own)
 
 
 def open_now(
@@ -233,12 +216,13 @@ def open_now(
     tx, at, group_id, closes_at = call.tx, call.at, poll.group_id, poll.closes_at
     roll = () if poll.asks_everybody else roll
     rules = with_turnout(tx, poll, at, closes_at, office_roll=office_roll)
-    if rules.turnout > roll_total(roll).seats:  # Who sent the others away gets advice only.
-        polls.change(tx, poll.id, binding=False)
-    values = {"state": State.OPEN.value, "roll": roll_as_json(roll), "opens_at": at, "closes_at": closes_at}
     unmet = office_roll.reserved if office_roll else marks.unmet(tx, group_id)
-    values["marks"] = str(KeptPlaces(unmet)) if roll else ""
-    polls.change(tx, poll.id, rules=json.dumps(rules.to_json()), **values)
+    row = polls.get_row(tx, poll.id)
+    if rules.turnout > roll_total(roll).seats:  # Who sent the others away gets advice only.
+        row.binding = False
+    row.state, row.opens_at, row.closes_at = State.OPEN, at, closes_at
+    row.rules, row.roll = json.dumps(rules.to_json()), roll_as_json(roll)
+    row.marks = str(KeptPlaces(unmet)) if roll else ""
     if office_roll:
         office_votes.freeze_roll(tx, poll.id, office_roll)
     elif roll:
@@ -292,9 +276,8 @@ def plan_next(call: Call[Session], poll: Poll) -> None:
     like = charters.of_poll(tx, poll.id)
     charter = charters.in_force(tx, poll.group_id).id
     charters.open_under(tx, new.id, charter, like.kind, applies=like.applies)
-    told = (PartText(part.part, part.question, part.text) for part in parts.texts(tx, poll.id))
-    _add_parts(tx, new, told)
-    repeats.add(tx, repeat.model_copy(update={"poll_id": new.id}))
+    parts.add(tx, new, [parts.NewPart(old.part, old.question, old.text) for old in parts.texts(tx, poll.id)])
+    tx.add(repeats.PollRepeat.model_validate(repeat, update={"poll_id": new.id}))
     outbox.add_timer(tx, Start.path, new.key, opens_at)
     add_entry(call, new, "poll.scheduled", None, facts_of(tx, new))
 
@@ -352,10 +335,7 @@ def facts_of(tx: Session, poll: Poll) -> dict[str, Canonical]:
 
 def _roll_facts(tx: Session, poll: Poll) -> list[Canonical]:
     """The participants who can vote, by stakeholder group, and those of them who are away."""
-    found = {
-        (name, is_here): json.loads(f"[{numbers}]")
-        for name, is_here, numbers in rolls.participants(tx, poll.id)
-    }
+    found = {(name, is_here): numbers for name, is_here, numbers in rolls.participants(tx, poll.id)}
     facts: list[Canonical] = []
     for size in roll_of(poll):
         here, away = (found.get((size.stakeholder, available), []) for available in (True, False))

@@ -71,8 +71,9 @@ def round_closed(call: Call[Session], poll: Poll, result: Result) -> None:
 
 def _drop(call: Call[Session], poll: Poll, entry: str, kind: ChangeKind) -> int:
     """Cancels a planned poll. Returns the number of the entry that says so."""
-    polls.change(call.tx, poll.id, state=State.WITHDRAWN.value, ended_at=call.at)
-    parts.end(call.tx, poll.id, State.WITHDRAWN.value, call.at)
+    row = polls.get_row(call.tx, poll.id)
+    row.state, row.ended_at = State.WITHDRAWN, call.at
+    parts.end(call.tx, poll.id, State.WITHDRAWN, call.at)
     return add_entry(call, poll, entry, None, {"cause": kind.value}, change=kind)
 
 

@@ -38,14 +38,16 @@ def follow(tx: Session, whole_id: int) -> None:
     whole = polls.by_id(tx, whole_id)
     if whole is None or whole.ended_at is not None:
         return
-    edited = parts.edited(tx, whole_id)
+    # People had less time to read an edited part, so it may need more votes. `parts.follow` overwrites its rules.
+    edited = [
+        (part, with_time(tx, part, rules_of(part), asked_at(part), whole.closes_at))
+        for part in parts.edited(tx, whole_id)
+    ]
     parts.follow(tx, whole_id)
     rules = rules_of(whole)
-    for part in edited:  # People had less time to read it, so it may need more votes.
-        own = with_time(tx, part, rules_of(part), asked_at(part), whole.closes_at)
+    for part, own in edited:
         if own.turnout > rules.turnout:
-            stricter = replace(rules, turnout=own.turnout, few=own.few)
-            polls.change(tx, part.id, rules=json.dumps(stricter.to_json()))
+            part.rules = json.dumps(replace(rules, turnout=own.turnout, few=own.few).to_json())
     for part_id, aside in groupby(sorted(parts.aside(tx, whole_id)), lambda each: each.poll_id):
         sizes = {size.stakeholder: size for size in roll_of(whole)}
         for each in aside:
@@ -53,7 +55,7 @@ def follow(tx: Session, whole_id: int) -> None:
             sizes[each.stakeholder] = replace(
                 size, seats=size.seats - each.seats, available=size.available - each.available
             )
-        polls.change(tx, part_id, roll=roll_as_json(tuple(sizes.values())))
+        polls.get_row(tx, part_id).roll = roll_as_json(tuple(sizes.values()))
 
 
 def check_who_finished(call: Call[Session], whole: Poll, after_seat: int | None = None) -> None:
@@ -65,7 +67,7 @@ def check_who_finished(call: Call[Session], whole: Poll, after_seat: int | None 
     if seats and not is_put_off:
         parts.finish(tx, whole.id, rules_of(whole).assents, seats[0], seats[-1])
     if len(seats) == most:
-        polls.change(tx, whole.id, checked_seat=0 if is_put_off else seats[-1])
+        polls.get_row(tx, whole.id).checked_seat = 0 if is_put_off else seats[-1]
         outbox.cancel_timers(tx, Check.path, whole.key)  # The one that runs may be due at the same moment.
         outbox.add_timer(tx, Check.path, whole.key, call.at)
 

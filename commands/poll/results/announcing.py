@@ -28,9 +28,9 @@ def announce_result(tx: Session, poll: Poll, at: datetime) -> None:
         if any(thread_of_card(tx, key, each) != thread_of_card(tx, poll.key, each) for each in channels):
             continue
         if len(polls.told_in(tx, key)) < MOST_SHARED and outbox.hold_back(tx, RESULT, key) == len(channels):
-            polls.change(tx, poll.id, told_in=key)
+            polls.get_row(tx, poll.id).told_in = key
             return
-    polls.change(tx, poll.id, told_in=poll.key)
+    polls.get_row(tx, poll.id).told_in = poll.key
     for channel in channels:
         outbox.post(tx, RESULT, poll.key, channel, max(at, last or at))
 
@@ -45,7 +45,7 @@ def announce_again(call: Call[Session], poll: Poll) -> None:
     """A post of its own, for an outcome that was declared, changed, set aside or replaced. An earlier post that still
     waits leaves the poll out, so nothing is told twice."""
     subject = call.key()
-    polls.change(call.tx, poll.id, told_in=subject)
+    polls.get_row(call.tx, poll.id).told_in = subject
     notifications.wake_email_members(call.tx, poll.group_id, call.at)
     for channel in groups.homes(call.tx, poll.group_id):
         outbox.post(call.tx, RESULT, subject, channel, call.at)

@@ -40,7 +40,7 @@ def without_withdrawn(call: Call[Session], poll: Poll) -> Poll:
     if not 0 < len(out) < len(poll.options):
         return poll
     rules = replace(read_rules(poll.rules), withdrawn=" ".join(map(str, sorted(out)))).to_json()
-    polls.change(call.tx, poll.id, rules=json.dumps(rules))
+    polls.get_row(call.tx, poll.id).rules = json.dumps(rules)
     add_entry(call, poll, "poll.narrowed", None, {"rules": rules})
     return poll.model_copy(update={"rules": json.dumps(rules)})
 
@@ -59,7 +59,8 @@ def carry_out(call: Call[Session], poll_key: str, ending: Ending) -> None:
         there.emit(_make_event(poll, ending))
     except Refusal as refusal:
         failure = pack_reply(Reply((Paragraph(refusal.text), Buttons(refusal.buttons))))
-        polls.change(tx, poll.id, failure=failure, failed_at=call.at)
+        row = polls.get_row(tx, poll.id)
+        row.failure, row.failed_at = failure, call.at
         add_entry(there, poll, "poll.not-done", None)
         for person_id in _told(tx, poll):
             notifications.wake(tx, person_id, call.at, urgent=True)

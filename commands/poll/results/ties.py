@@ -96,9 +96,9 @@ def break_overdue_tie(call: Call[Session], command: BreakTie) -> Reply:
     if tie is not None and not tie.taken:
         seed = int(sha256(call.chance().encode()).hexdigest()[:12], 16)
         sources = (translate(AUTOMATIC_DRAW.source, people.group_of(call.tx, poll.group_id).language),)
-        ties.announce(call.tx, poll.id, sources, (*tie.sources, *tie.before))
         if not tie.sources:
             _post_card(call, poll)
+        tie.sources, tie.before = sources, (*tie.sources, *tie.before)
         _draw(call, poll, tie, (str(seed),), None)
     return Reply(())
 
@@ -117,10 +117,10 @@ def _announce(call: Call[Session], poll: Poll, tie: PollTie, sources: tuple[str,
     if before:
         facts["instead_of"] = list(before)
     add_entry(call, poll, "poll.draw_announced", call.seat.number, facts)
-    ties.announce(tx, poll.id, sources, before)
     outbox.refresh_cards(tx, DRAW, poll.key)
     if not tie.sources:
         _post_card(call, poll)
+    tie.sources, tie.before = sources, before
     return Reply(draws.draw_announced(details_of(tx, poll, call.group)))
 
 
@@ -137,8 +137,9 @@ def _draw(call: Call[Session], poll: Poll, tie: PollTie, numbers: tuple[str, ...
         "result": result_json.facts(result),
     }
     add_entry(call, poll, "poll.drawn", by, facts)
-    ties.settle(tx, poll.id, numbers, taken)
-    polls.change(tx, poll.id, result=result_json.write(result))
+    tie.numbers, tie.taken = numbers, taken
+    tie.counted = "[]"  # The rankings of a secret poll must not outlive the count.
+    polls.get_row(tx, poll.id).result = result_json.write(result)
     outbox.refresh_cards(tx, DRAW, poll.key)
     ending = Ending.PASSED if result.passed else Ending.FAILED
     if result.passed:

@@ -8,8 +8,9 @@ from bot.blocks import Block, Facts, Paragraph, State
 from bot.text import Plural, Text, Words, listing, verbatim
 from commands.poll.values import Details, OwnVote
 from commands.poll.views import words
-from storage.polls.alternates import OffReason, Recusal
+from storage.polls.alternates import Recusal
 from storage.polls.ballots import RollMember
+from storage.polls.states import OffReason
 
 # In Details
 

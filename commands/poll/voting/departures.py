@@ -16,8 +16,8 @@ from commands.poll.rules.terms import Rules, read_rules, roll_total, votes_neede
 from commands.poll.voting import awaited
 from storage.groups import seats
 from storage.polls import alternates, participation, polls, rolls
-from storage.polls.alternates import OffReason
 from storage.polls.polls import Poll
+from storage.polls.states import OffReason
 from storage.session import Session
 
 LEAST: Final = Fraction(2, 3)
@@ -38,7 +38,7 @@ def member_gone(call: Call[Session], event: MemberGone) -> None:
         roll = without_member(roll_of(poll), place.stakeholder, available=place.available)
         counts = not is_awaited or not _enough_left(tx, poll, sum(size.seats for size in roll))
         if not counts:
-            polls.change(tx, poll.id, roll=roll_as_json(roll))
+            polls.get_row(tx, poll.id).roll = roll_as_json(roll)
         seq = add_entry(call, poll, "poll.gone", None, {"participant": number})
         alternates.take_off(tx, poll.id, seat_id, OffReason.LEFT if counts else OffReason.GONE, seq)
         awaited.tell_asker_when_complete(call, poll)
@@ -57,7 +57,7 @@ def members_back(call: Call[Session], numbers: Sequence[int]) -> None:
         assert now is not None, "a poll is never deleted"
         if gone.off == OffReason.GONE:
             roll = with_member(roll_of(now), place.stakeholder, available=place.available)
-            polls.change(tx, poll.id, roll=roll_as_json(roll))
+            polls.get_row(tx, poll.id).roll = roll_as_json(roll)
         alternates.let_vote(tx, poll.id, gone.seat_id)
         add_entry(call, poll, "poll.back", None, {"participant": number})
 

@@ -31,9 +31,10 @@ from storage.polls import (
     secret_ballots,
     speakers,
 )
-from storage.polls.alternates import OffReason, ReplacedMember, StandIn
+from storage.polls.alternates import ReplacedMember, StandIn
 from storage.polls.office_votes import Roll
 from storage.polls.polls import Poll
+from storage.polls.states import OffReason
 from storage.session import Session
 
 
@@ -77,7 +78,7 @@ def add_substitutes(call: Call[Session], poll: Poll, roll: tuple[RollSize, ...])
         notifications.wake(call.tx, stand_in.person_id, call.at)
         roll = with_substitute(roll, stand_in.stakeholder, available=False)
     if substitutes:
-        polls.change(call.tx, poll.id, roll=roll_as_json(roll))
+        polls.get_row(call.tx, poll.id).roll = roll_as_json(roll)
     return substitutes
 
 
@@ -157,7 +158,7 @@ def seat_given(call: Call[Session], event: SeatGiven) -> None:
         objections.move_to_member(tx, poll.id, event.old, event.new)
         rolls.remove(tx, poll.id, old.seat_id)
         roll = without_member(roll_of(poll), place.stakeholder, available=place.available)
-        polls.change(tx, poll.id, roll=roll_as_json(roll))
+        polls.get_row(tx, poll.id).roll = roll_as_json(roll)
         add_entry(call, poll, "poll.joined", None, {"participant": event.new, "was": event.old})
 
 
@@ -199,9 +200,10 @@ def _admit(call: Call[Session], event: MembersChanged) -> None:
             )
         if not admitted:
             continue
-        polls.change(tx, poll.id, marks=str(places))
+        row = polls.get_row(tx, poll.id)
+        row.marks = str(places)
         rules = with_turnout(tx, poll, *time, asked_at(poll)).to_json()
-        polls.change(tx, poll.id, roll=roll_as_json(tuple(now.values())), rules=json.dumps(rules))
+        row.roll, row.rules = roll_as_json(tuple(now.values())), json.dumps(rules)
         participants: list[Canonical] = [
             {"participant": place.number, "stakeholder": place.stakeholder} for place in admitted
         ]

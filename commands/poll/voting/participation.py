@@ -41,7 +41,7 @@ def silent_groups(context: ReportContext[Session]) -> Iterable[Item]:
 
 def members_who_voted(context: ReportContext[Session]) -> Iterable[Item]:
     turnout = poll_reports.turnout(context.tx, context.group.id, context.since)
-    if turnout is not None and turnout.members:
+    if turnout.members:
         text = Text("{n} of {m} members voted in this period.", n=turnout.voted, m=turnout.members)
         yield Item(context.at, text)
 

@@ -21,7 +21,7 @@ from commands.poll.voting.eligibility import return_own_place
 from commands.poll.voting.vote import STEPPED_ASIDE, remove_vote, report_objection, require_can_change_vote
 from storage import notifications
 from storage.polls import alternates, parts, polls, rolls
-from storage.polls.alternates import OffReason
+from storage.polls.states import OffReason
 from storage.session import Session
 
 
@@ -77,7 +77,7 @@ def recuse(call: Call[Session], command: Recuse) -> Reply:
     else:
         parts.step_aside(tx, poll.id, poll.part_of, place.seat_id, seq)
         part_votes.after_vote_on_part(call, poll, place)
-    polls.change(tx, poll.id, roll=roll_as_json(roll))
+    polls.get_row(tx, poll.id).roll = roll_as_json(roll)
     objection = report_objection(call, poll, place, "", "")
     if stand_in is not None:
         alternates.add_substitute(tx, poll.id, stand_in)

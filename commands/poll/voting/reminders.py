@@ -45,7 +45,7 @@ def nudge(call: Call[Session], command: Nudge) -> Reply:
     see no channel, are told in private."""
     poll, tx = command.poll, call.tx
     may_nudge(call, poll)
-    polls.change(tx, poll.id, reminded_at=call.at)
+    polls.get_row(tx, poll.id).reminded_at = call.at
     homes = groups.homes(tx, poll.group_id)
     for home in homes:
         outbox.come_down(tx, REMINDER, poll.key, home, call.at)

@@ -56,7 +56,7 @@ def _take_out(call: Call[Session], poll: Poll, participants: tuple[int, ...]) ->
         gone.append(participant)
     if not gone:
         return
-    polls.change(tx, poll.id, roll=roll_as_json(roll))
+    polls.get_row(tx, poll.id).roll = roll_as_json(roll)
     until = max(poll.closes_at, call.at.replace(second=0, microsecond=0) + TIME_AFTER_RECOUNT)
     facts = stay_open(call, poll, until) if until > poll.closes_at else {}
     add_entry(call, poll, "poll.recounted", call.seat.number, {"participants": gone, **facts})

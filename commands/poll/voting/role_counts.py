@@ -59,14 +59,14 @@ def roles_counted(call: Call[Session], event: RolesCounted) -> None:
         kept = places.free
         if not poll.people and kept != unmet and max(event.last_at, call.at - RECOUNTED) < poll.opens_at:
             more = {stakeholder: unmet[stakeholder] - kept[stakeholder] for stakeholder in kept | unmet}
-            polls.change(
-                tx, poll.id, roll=roll_as_json(with_unmet(roll_of(poll), more)), marks=str(KeptPlaces(unmet))
-            )
+            row = polls.get_row(tx, poll.id)
+            row.roll = roll_as_json(with_unmet(roll_of(poll), more))
+            row.marks = str(KeptPlaces(unmet))
             rules = with_turnout(tx, poll, poll.opens_at, poll.closes_at, asked_at(poll)).to_json()
-            polls.change(tx, poll.id, rules=json.dumps(rules))
+            row.rules = json.dumps(rules)
             add_entry(call, poll, "poll.admitted", None, {"participants": [], "rules": rules})
         elif kept - unmet != places.lapsed:
-            polls.change(tx, poll.id, marks=str(KeptPlaces(kept, kept - unmet)))
+            polls.get_row(tx, poll.id).marks = str(KeptPlaces(kept, kept - unmet))
             awaited.tell_asker_when_complete(call, poll)
 
 
@@ -99,7 +99,8 @@ def stakeholder_chosen(call: Call[Session], event: StakeholderChosen) -> Words |
             places.free[stakeholder] -= 1
             roll = with_unmet(roll, {stakeholder: -1})
         roll = with_member(with_unmet(roll, {stakeholder: 0}), stakeholder, available=place.available)
-        polls.change(tx, poll.id, roll=roll_as_json(roll), marks=str(places))
+        row = polls.get_row(tx, poll.id)
+        row.roll, row.marks = roll_as_json(roll), str(places)
         new: dict[str, Canonical] = {"participant": event.participant, "stakeholder": stakeholder}
         add_entry(call, poll, "poll.spoke", None, new)
     return lines(*unchanged) if unchanged else None

@@ -74,6 +74,7 @@ async def test_what_takes_long_is_deferred_and_answered_later(town: Town) -> Non
     )
 
 
+@pytest.mark.logs_errors("odd_event")
 async def test_forged_and_foreign_things_get_a_private_answer(town: Town, caplog: Any) -> None:
     ana = town.person("ana", administrator=True)
     await ana.uses("group create", name="Tea")
@@ -161,6 +162,7 @@ async def test_a_button_of_another_group_does_what_it_says_or_nothing(town: Town
     assert "0 of 1 voted" in text_of(town.card("P-1"))
 
 
+@pytest.mark.logs_errors("answer_refused")
 async def test_an_answer_that_discord_refuses_is_said_otherwise(town: Town, caplog: Any) -> None:
     ana = town.person("ana", administrator=True)
     await ana.uses("group create", name="Tea")
@@ -219,6 +221,7 @@ async def test_a_database_that_is_held_by_somebody_else_is_waited_for(town: Town
 
 
 @with_threads
+@pytest.mark.logs_errors("answer_refused")
 async def test_nor_does_a_refused_late_answer_leave_somebody_waiting(town: Town) -> None:
     await town.stops()
     await town.starts(patience=0)

@@ -103,6 +103,7 @@ async def test_what_could_not_be_posted_comes_as_soon_as_we_may_write(town: Town
         await stand(number)
 
 
+@pytest.mark.logs_errors("discord_fault", "odd_event")
 async def test_a_malformed_event_does_not_end_the_bot(town: Town) -> None:
     ana = town.person("ana", administrator=True)
     await ana.uses("group create", name="Tea")

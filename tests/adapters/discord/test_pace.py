@@ -86,6 +86,7 @@ async def ask(client: Client, channel: str = payloads.HOME) -> Any:
     return await client.http.request(Route("GET", "/channels/{channel_id}/messages", channel_id=channel))
 
 
+@pytest.mark.logs_errors("asyncio")
 async def test_what_discord_says_is_left_is_kept_to(client: tuple[Discord, Client]) -> None:
     double, connected = client
     double.limits = {

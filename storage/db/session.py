@@ -1,0 +1,103 @@
+"""The session of one transaction: SQLModel's, and what a group commit needs beside it.
+
+Several commands may share a transaction. The store begins and commits it; no other code does.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Callable, Mapping, Sequence
+from datetime import datetime
+from typing import TYPE_CHECKING, Any, TypeVar, overload
+
+import sqlalchemy as sa
+import sqlmodel
+from sqlmodel.sql.expression import SelectOfScalar
+
+from bot.ports import Post
+
+T = TypeVar("T")
+Params = Mapping[str, Any] | Sequence[Mapping[str, Any]] | None
+Row = TypeVar("Row", bound=sqlmodel.SQLModel)
+
+
+class Session(sqlmodel.Session):
+    """Rows stay readable after the commit. Changing them then saves nothing."""
+
+    def __init__(self, connection: sa.Connection, *, writes: bool) -> None:
+        super().__init__(connection, expire_on_commit=False)
+        self._connection = connection
+        self.writes = writes
+        self.postgresql = connection.dialect.name == "postgresql"
+        self.shared: dict[object, Any] = {}
+        """What features keep between the commands of one batch: the head of each group's chain."""
+        self.heads_read: dict[int, tuple[int, str, datetime]] = {}
+        """By group, the end of its record as it was read under the group's lock."""
+        self.promised = False
+        """A timer or a message was queued, so the scheduler must be woken."""
+        self.posts: list[Post] = []
+        """All new messages."""
+        self.after_commit: list[Callable[[], None]] = []
+        """Called once the transaction has committed, for example to log what it did."""
+        self.changes_secrets = False
+        """A secret poll begins or is over: what is deleted must not stay in the files of the database either."""
+        self._wrote = False
+        self._deferred: dict[sa.Insert, list[Mapping[str, Any]]] = defaultdict(list)
+        self._at_end: dict[object, Callable[[], None]] = {}
+
+    @property
+    def wrote(self) -> bool:
+        """Whether the present command has written, or changed a row that is not flushed yet."""
+        return self._wrote or bool(self.new or self.dirty or self.deleted)
+
+    def next_command(self) -> None:
+        """Forget the rows of the command before, which may have returned them. Flush first."""
+        self._wrote = False
+        if self.identity_map:
+            self.expunge_all()
+
+    def get_bind(self, mapper: Any = None, *, clause: Any = None, **_: Any) -> sa.Connection:
+        """Note a write. SQLAlchemy asks this before each statement, and with no statement before a flush."""
+        if mapper is not None if clause is None else clause.is_dml:
+            self._wrote = True
+        return self._connection
+
+    if TYPE_CHECKING:  # SQLModel's annotations know its own `select` only, which ends at four columns.
+
+        @overload  # type: ignore[override]
+        def exec(  # type: ignore[overload-overlap]
+            self, statement: SelectOfScalar[T], *, params: Params = None
+        ) -> sa.ScalarResult[T]: ...
+        @overload
+        def exec(
+            self, statement: sa.Executable, *, params: Params = None
+        ) -> sa.CursorResult[*tuple[Any, ...]]: ...
+        def exec(self, statement: Any, *, params: Params = None) -> Any: ...
+
+    def save(self, row: Row) -> Row:
+        """Add a row and flush, so that it has its id."""
+        self.add(row)
+        self.flush()
+        return row
+
+    def defer(self, statement: sa.Insert, values: Mapping[str, Any]) -> None:
+        """Insert a row at the end of the batch, in one statement with the others of its kind.
+
+        No query sees it until then, or until `write_deferred` is called.
+        """
+        self._wrote = True
+        self._deferred[statement].append(values)
+
+    def at_end(self, key: object, write: Callable[[], None]) -> None:
+        """Call `write` once at the end of the batch. The last one given for a key counts."""
+        self._wrote = True
+        self._at_end[key] = write
+
+    def write_deferred(self) -> None:
+        """Write what `defer` and `at_end` have put off. The store calls it before each commit."""
+        while self._at_end:
+            self._at_end.pop(next(iter(self._at_end)))()
+        for statement, rows in self._deferred.items():
+            self.exec(statement, params=rows)
+        self._deferred.clear()
+        self.flush()

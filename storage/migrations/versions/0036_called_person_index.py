@@ -1,0 +1,17 @@
+"""Index `called.person_id`, so that deleting a person does not read the whole table.
+
+Version 0036, after 0035.
+"""
+
+from __future__ import annotations
+
+from alembic import op
+
+revision = "0036"
+down_revision = "0035"
+branch_labels = None
+depends_on = None
+
+
+def upgrade() -> None:
+    op.create_index("ix_called_person_id", "called", ["person_id"])

@@ -1,0 +1,70 @@
+"""The enums that are stored with a poll, its changes and its voter roll."""
+
+from enum import StrEnum
+
+
+class State(StrEnum):
+    """The status of a poll."""
+
+    SCHEDULED = "scheduled"
+    OPEN = "open"
+    CLOSED = "closed"
+    WITHDRAWN = "withdrawn"
+
+
+class Visibility(StrEnum):
+    """Which votes can be seen, and when. It is fixed when the poll opens."""
+
+    OPEN = "open"
+    """Each vote is visible by name at any time."""
+    AFTER = "after"
+    """Only the turnout is visible until the poll closes."""
+    SECRET = "secret"  # noqa: S105
+    """Individual votes are never visible."""
+
+
+class Reasons(StrEnum):
+    """Whether a vote needs a reason."""
+
+    OPTIONAL = "optional"
+    REQUIRED = "required"
+
+
+class ChangeKind(StrEnum):
+    """The kinds of change to a poll that are announced to everyone."""
+
+    AMENDED = "amended"
+    CORRECTED = "corrected"
+    """Only the spelling was changed, and the votes were kept."""
+    TRANSLATED = "translated"
+    EXTENDED = "extended"
+    PUT_OFF = "put off"
+    """The close was postponed because of an objection on the last day."""
+    RENEWED = "renewed"
+    """Votes were lost, and everyone votes again."""
+    WITHDRAWN = "withdrawn"
+    REOPENED = "reopened"
+    UNDONE = "undone"
+    """The poll was undone before anyone voted."""
+    NOBODY = "nobody"
+    """The poll could not open because nobody was eligible to vote."""
+    UNSAFE = "unsafe"
+    """The poll could not open because there were too few voters for a secret ballot."""
+    CHARTER = "charter"
+    """The poll could not open because the group's new charter does not allow it."""
+    UNANSWERED = "unanswered"
+    """The check-in did not open because nobody answered its last rounds."""
+
+
+class OffReason(StrEnum):
+    """Why a person on a voter roll does not take part."""
+
+    NONE = ""
+    """They do take part."""
+    RECUSED = "recused"
+    AWAY = "away"
+    """They are away for the whole poll, and an alternate votes instead."""
+    GONE = "gone"
+    """They left the channel without voting, and are no longer counted."""
+    LEFT = "left"
+    """They left the channel but are still counted: they have voted, or the quorum would become too low."""

@@ -1,0 +1,81 @@
+"""Rows that a session has loaded stay correct when people are erased or merged, or a whole group is updated."""
+
+from __future__ import annotations
+
+import sqlalchemy as sa
+
+from bot.people import Role
+from storage.groups import people, seats
+from storage.groups.tables import SEAT, PersonRow
+from storage.person import forgetting, merge_people
+from storage.person.erasure import erase
+from storage.person.forgetting import Forgetting
+from storage.session import Session
+from tests.world import START, World
+
+BEN = 2
+"""The id of the second person and of their membership, and their participant number."""
+
+
+async def found_group(world: World) -> None:
+    ana, ben = world.people("ana", "ben")
+    await ana.says('/group create "Tea"')
+    assert (await ben.says("/member join government")).ok
+
+
+def start_countdown(tx: Session) -> Forgetting:
+    forgetting.keep(tx, Forgetting(person_id=BEN, at=START, counted_at=START))
+    (countdown,) = forgetting.under_way(tx)
+    return countdown
+
+
+async def test_erasure_updates_loaded_rows(world: World) -> None:
+    def check(tx: Session) -> None:
+        seat, person, countdown = seats.get_row(tx, BEN), people.get_row(tx, BEN), start_countdown(tx)
+        seat.affiliation = "Tea Company"
+        erase(tx, BEN, {(1, BEN): "participant 2"}, (), world.now, "key")
+        assert (seat.name, seat.affiliation) == ("participant 2", "")
+        assert seat.person_id != BEN
+        assert person not in tx
+        assert countdown not in tx
+        assert forgetting.of_person(tx, BEN) is None
+
+    await found_group(world)
+    await world.app.store.write(check)
+
+
+async def test_merging_updates_loaded_rows(world: World) -> None:
+    def check(tx: Session) -> None:
+        first = people.add_expected(tx, "Benjamin", world.now)
+        seat, person, countdown = seats.get_row(tx, BEN), people.get_row(tx, BEN), start_countdown(tx)
+        merge_people.absorb(tx, first, BEN)
+        assert seat.person_id == first
+        assert person not in tx
+        assert countdown not in tx
+        assert tx.get(PersonRow, BEN) is None
+
+    await found_group(world)
+    await world.app.store.write(check)
+
+
+async def test_a_new_countdown_replaces_the_loaded_one(world: World) -> None:
+    def check(tx: Session) -> None:
+        countdown = start_countdown(tx)
+        countdown.days, countdown.is_warned = 30, True
+        assert start_countdown(tx) is countdown
+        assert (countdown.days, countdown.is_warned) == (0, False)
+
+    await found_group(world)
+    await world.app.store.write(check)
+
+
+async def test_a_membership_is_read_again_without_losing_assignments(world: World) -> None:
+    def check(tx: Session) -> None:
+        row = seats.get_row(tx, BEN)
+        tx.exec(sa.update(SEAT).where(SEAT.c.id == BEN).values(lent_role=Role.FACILITATOR))
+        row.region = "Africa"
+        assert seats.get_row(tx, BEN) is row
+        assert (row.region, row.lent_role) == ("Africa", Role.FACILITATOR)
+
+    await found_group(world)
+    await world.app.store.write(check)

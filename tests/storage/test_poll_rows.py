@@ -1,0 +1,82 @@
+"""Polls are changed by assigning to their row, while the read models that commands hold keep their values."""
+
+from __future__ import annotations
+
+import pytest
+from pydantic import ValidationError
+
+from storage.polls import polls
+from storage.polls.polls import Poll
+from storage.polls.states import State
+from storage.session import Session
+from tests.stories.assembly import four
+from tests.world import World
+
+PROPOSER = 1
+"""Ana's person id."""
+
+
+def get_poll(session: Session) -> Poll:
+    poll = polls.by_number(session, 1, 1, PROPOSER)
+    assert poll is not None
+    return poll
+
+
+async def test_an_assignment_is_seen_by_later_reads_but_not_by_earlier_ones(world: World) -> None:
+    ana, *_ = await four(world)
+    await ana.says('/poll "Adopt?" "in 5 days"')
+
+    def rename(session: Session) -> list[str]:
+        (before,), _ = polls.open_for(session, PROPOSER)
+        polls.get_row(session, before.id).question = "Reject?"
+        refreshed = polls.get_row(session, before.id).question
+        (after,), _ = polls.open_for(session, PROPOSER)
+        return [before.question, refreshed, after.question]
+
+    assert await world.app.store.write(rename) == ["Adopt?", "Reject?", "Reject?"]
+    assert (await world.reads(get_poll)).question == "Reject?"
+
+
+async def test_a_read_model_cannot_be_changed(world: World) -> None:
+    ana, *_ = await four(world)
+    await ana.says('/poll "Adopt?" "in 5 days"')
+    poll = await world.reads(get_poll)
+    with pytest.raises(ValidationError, match="frozen"):
+        setattr(poll, "question", "Reject?")  # noqa: B010 (mypy rejects the assignment, too)
+
+
+@pytest.mark.parametrize("parts", ["", 'parts:"Names | Votes"'])
+@pytest.mark.parametrize("line", ['/poll extend P-1 "in 9 days" "It came late"', "/poll cancel P-1"])
+async def test_undo_restores_every_column(world: World, line: str, parts: str) -> None:
+    ana, ben, *_ = await four(world)
+    await ana.says(f'/poll "Adopt?" "in 5 days" {parts}')
+    await ben.says("/vote P-1 yes")
+
+    def dump(session: Session) -> list[dict[str, object]]:
+        poll = get_poll(session)
+        return [
+            each.model_dump(exclude={"shared", "place"}) for each in (poll, *polls.parts(session, poll.id))
+        ]
+
+    before = await world.reads(dump)
+    assert (await ana.says(line)).ok
+    assert await world.reads(dump) != before
+    assert (await ana.presses("Undo")).ok
+    assert await world.reads(dump) == before
+
+
+async def test_polls_are_listed_by_state_and_by_words(world: World) -> None:
+    ana, *_ = await four(world)
+    for question in ("Adopt the new travel policy?", "Adopt the budget?"):
+        await ana.says(f'/poll "{question}" "in 5 days"')
+    await ana.says("/poll cancel P-2")
+
+    async def list_numbers(state: State | None, search: str = "") -> list[int]:
+        found = await world.reads(lambda session: polls.listed(session, 1, state, None, 10, search=search))
+        return [poll.number for poll in found]
+
+    assert await list_numbers(None) == [2, 1]
+    assert await list_numbers(State.WITHDRAWN) == [2]
+    assert await list_numbers(None, "BUDGET adopt") == [2]
+    assert await list_numbers(State.OPEN, "the adopt new policy") == [1]
+    assert await list_numbers(State.OPEN, "budget") == []
