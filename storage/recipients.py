@@ -53,11 +53,11 @@ class _Source(NamedTuple):
     condition: sa.ColumnElement[bool]
 
 
+# With `like()`, SQLite would compile the whole statement of `Overview.sought` again for each execution.
+_IS_MAILING_LIST = HOME.c.channel.startswith(f"{MAILED}:/") & HOME.c.channel.contains("@")
 _SOURCES: Final = {
     RecipientKind.WEBHOOK: _Source(WEBHOOK, WEBHOOK.c.key, WEBHOOK.c.host, sa.true()),
-    RecipientKind.MAILING_LIST: _Source(
-        HOME, HOME.c.channel, HOME.c.name, HOME.c.channel.like(f"{MAILED}:/%@%")
-    ),
+    RecipientKind.MAILING_LIST: _Source(HOME, HOME.c.channel, HOME.c.name, _IS_MAILING_LIST),
     RecipientKind.REPORT: _Source(DIGEST, DIGEST.c.key, DIGEST.c.sent_to, DIGEST.c.sent_to != ""),
 }
 OF_COORDINATORS = tuple(
