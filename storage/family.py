@@ -137,9 +137,13 @@ def between(session: Session, part_id: int, larger_id: int) -> Link | None:
     return next(iter(_list_links(session, query)), None)
 
 
+_UPWARD = _LINKS.where(LINK.c.group_id == sa.bindparam("group_id"), _IS_ACTIVE)
+
+
 def upward(session: Session, group_id: int) -> Link | None:
     """Return a group's agreed or proposed link to its parent."""
-    return next(iter(_list_links(session, _LINKS.where(LINK.c.group_id == group_id, _IS_ACTIVE))), None)
+    row = session.exec(_UPWARD, params={"group_id": group_id}).first()
+    return Link.model_validate(row) if row else None
 
 
 def parts(session: Session, group_id: int) -> list[Link]:

@@ -222,12 +222,16 @@ def purge(session: Session, before: datetime) -> None:
 # Reading the log
 
 
+_PLANNED = select(NotificationRow).where(
+    NotificationRow.person_id == sa.bindparam("person_id"),
+    _IS_HELD,
+    NotificationRow.kind != NotificationKind.REQUESTED,
+)
+
+
 def list_planned(session: Session, person_id: int) -> list[Notification]:
     """List the entries that a person's planner is holding."""
-    query = select(NotificationRow).where(
-        NotificationRow.person_id == person_id, _IS_HELD, NotificationRow.kind != NotificationKind.REQUESTED
-    )
-    return [_make_notification(row) for row in session.exec(query)]
+    return [_make_notification(row) for row in session.exec(_PLANNED, params={"person_id": person_id})]
 
 
 def find_held(session: Session, thing: str) -> Notification | None:
@@ -251,14 +255,16 @@ class OutcomeCount(NamedTuple):
     people: int
 
 
+_ENTRY = NOTIFICATION.alias("entry")
+
+
 def count_latest_outcomes(session: Session, thing: str) -> list[OutcomeCount]:
     """Count the people notified about something, by the state and reason of their latest entry that is not a plan."""
     is_plan = _IS_HELD & (NOTIFICATION.c.reason != Reason.AWAY)
     counted = NOTIFICATION.c.thing == thing, ~is_plan, NOTIFICATION.c.reason != Reason.NOT_NEEDED
     latest = sa.select(sa.func.max(NOTIFICATION.c.id)).where(*counted).group_by(NOTIFICATION.c.person_id)
-    entry = NOTIFICATION.alias("entry")
-    outcome = entry.c.state, entry.c.reason
-    query = sa.select(*outcome, sa.func.count()).where(entry.c.id.in_(latest)).group_by(*outcome)
+    outcome = _ENTRY.c.state, _ENTRY.c.reason
+    query = sa.select(*outcome, sa.func.count()).where(_ENTRY.c.id.in_(latest)).group_by(*outcome)
     return [OutcomeCount(*row) for row in session.exec(query).all()]
 
 

@@ -6,6 +6,8 @@ number. Who acted for a group is stored only in that group's audit log.
 
 from datetime import datetime
 from enum import StrEnum
+from functools import cache
+from typing import Any
 
 import sqlalchemy as sa
 from sqlmodel import Field, col, func, select
@@ -217,6 +219,17 @@ def of_asker(session: Session, key: str) -> Request | None:
     return Request.model_validate(row) if row else None
 
 
+@cache
+def _select_listed(*, is_open: bool, public: bool) -> sa.Select[*tuple[Any, ...]]:
+    query = _REQUESTS.where(SIDE.c.group_id == sa.bindparam("group_id"), SIDE.c.is_open == is_open)
+    if public:
+        query = query.where(_IS_PUBLIC, ~SIDE.c.is_unknown, SIDE.c.since >= sa.bindparam("public_since"))
+    if is_open:
+        query = query.order_by(REQUEST.c.state == Status.ANSWERED, REQUEST.c.due_at)
+    query = query.order_by(SIDE.c.changed_at.desc(), SIDE.c.number)
+    return query.limit(sa.bindparam("limit")).offset(sa.bindparam("offset"))
+
+
 def listed(
     session: Session,
     group_id: int,
@@ -232,13 +245,9 @@ def listed(
     change, latest first. With `public`, only public requests that reached the group at or after `public_since` are
     listed.
     """
-    query = _REQUESTS.where(SIDE.c.group_id == group_id, SIDE.c.is_open == is_open)
-    if public:
-        query = query.where(_IS_PUBLIC, ~SIDE.c.is_unknown, SIDE.c.since >= public_since)
-    if is_open:
-        query = query.order_by(REQUEST.c.state == Status.ANSWERED, REQUEST.c.due_at)
-    query = query.order_by(SIDE.c.changed_at.desc(), SIDE.c.number).limit(most).offset(skip)
-    return [Request.model_validate(row) for row in session.exec(query).all()]
+    query = _select_listed(is_open=is_open, public=public)
+    params = {"group_id": group_id, "public_since": public_since, "limit": most, "offset": skip}
+    return [Request.model_validate(row) for row in session.exec(query, params=params).all()]
 
 
 def asked_since(session: Session, group_id: int, changed_after: datetime) -> list[Request]:

@@ -38,11 +38,13 @@ class PendingInvitation(NamedTuple):
     inviter_id: int | None
 
 
+_INVITER = SEAT.alias("inviter")
+
+
 def waiting(session: Session, group_id: int) -> list[PendingInvitation]:
     """List the invitations that are not sent yet, in the order of the pasted list."""
-    inviter = SEAT.alias("inviter")
-    is_inviter = inviter.c.group_id == group_id, inviter.c.number == SEAT.c.added_by
-    inviter_id = sa.select(inviter.c.person_id).where(*is_inviter).limit(1).scalar_subquery()
+    is_inviter = _INVITER.c.group_id == group_id, _INVITER.c.number == SEAT.c.added_by
+    inviter_id = sa.select(_INVITER.c.person_id).where(*is_inviter).limit(1).scalar_subquery()
     pending = sa.select(SEAT.c.id, inviter_id).where(SEAT.c.group_id == group_id, is_sitting(SEAT), _WAITS)
     query = pending.order_by(SEAT.c.id)
     return [PendingInvitation(*row) for row in session.exec(query).all()]

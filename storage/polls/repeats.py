@@ -32,11 +32,13 @@ def of_poll(session: Session, poll_id: int) -> PollRepeat | None:
     return session.get(PollRepeat, poll_id)
 
 
+_OWN = POLL_REPEAT.alias("own")
+
+
 def _select_others(poll_id: int) -> SelectOfScalar[PollRow]:
     """Select the other polls of a poll's series."""
-    own = POLL_REPEAT.alias("own")
-    query = select(PollRow).join(PollRepeat).join(own, own.c.series == PollRepeat.series)
-    return query.where(own.c.poll_id == poll_id, PollRow.id != poll_id)
+    query = select(PollRow).join(PollRepeat).join(_OWN, _OWN.c.series == PollRepeat.series)
+    return query.where(_OWN.c.poll_id == poll_id, PollRow.id != poll_id)
 
 
 def next_planned(session: Session, poll_id: int) -> PollRow | None:
