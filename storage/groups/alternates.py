@@ -95,12 +95,14 @@ def standing_in(session: Session, seat_id: int) -> Alternate | None:
     return _find_alternate(session, query.where(ALTERNATE.c.accepted_at.is_not(None)))
 
 
+_ASKED = _ALTERNATES.where(
+    _OTHER.c.person_id == sa.bindparam("person_id"), _BOTH_CURRENT, ALTERNATE.c.accepted_at.is_(None)
+).order_by(ALTERNATE.c.id)
+
+
 def asked(session: Session, person_id: int) -> list[Alternate]:
     """List the requests that a person has not answered, in all their groups."""
-    query = _ALTERNATES.where(
-        _OTHER.c.person_id == person_id, _BOTH_CURRENT, ALTERNATE.c.accepted_at.is_(None)
-    )
-    return [Alternate(*row) for row in session.exec(query.order_by(ALTERNATE.c.id)).all()]
+    return [Alternate(*row) for row in session.exec(_ASKED, params={"person_id": person_id}).all()]
 
 
 WAITING = (

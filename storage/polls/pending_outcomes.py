@@ -53,10 +53,12 @@ def of(session: Session, poll_id: int) -> PendingOutcome | None:
     return PendingOutcome(*row) if row else None
 
 
+_IN_GROUP = _PENDING.where(AWAITED.c.group_id == sa.bindparam("group_id"), IS_WHOLE)
+
+
 def within(session: Session, group_id: int) -> list[PendingOutcome]:
     """List a group's pending outcomes, oldest first. Parts are left out."""
-    query = _PENDING.where(AWAITED.c.group_id == group_id, IS_WHOLE)
-    return [PendingOutcome(*row) for row in session.exec(query).all()]
+    return [PendingOutcome(*row) for row in session.exec(_IN_GROUP, params={"group_id": group_id}).all()]
 
 
 def for_person(session: Session, person_id: int, most: int) -> list[PendingOutcome]:
