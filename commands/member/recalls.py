@@ -106,7 +106,7 @@ def open_recall(call: Call[Session], holder: MemberSeat | None, by: Named | None
 def _notify_party(call: Call[Session], poll: PollBase, seat: MemberSeat) -> None:
     """Tell somebody at once that the question names them: with their ballot, or with a notice if they have no vote."""
     tx = call.tx
-    tx.flush()  # The poll's audit entry is read below.
+    tx.write_deferred()  # The poll's audit entry is read below.
     can_vote = rolls.by_number(tx, poll.id, seat.number) is not None
     if not can_vote and (entry := record.latest_of_kind(tx, poll.group_id, poll.short, "poll.opened")):
         notices.tell(call, entry.seq, poll.question, [seat.person_id])
