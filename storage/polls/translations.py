@@ -9,9 +9,10 @@ from __future__ import annotations
 import json
 from collections.abc import Callable, Mapping, Sequence
 from functools import lru_cache
-from typing import Any, Final, Literal, TypedDict
+from typing import Annotated, Any, Final, Literal, TypedDict
 
 import sqlalchemy as sa
+from pydantic import SkipValidation
 from sqlalchemy.types import TypeDecorator
 
 from bot.text.translated import Translated
@@ -27,6 +28,8 @@ class Said(TypedDict):
 
 Translations = Mapping[str, Said]
 """By language."""
+TranslatedText = Annotated[str, SkipValidation]
+"""The field of a read model for one of `columns`. Validation would turn a `Translated` into a plain string."""
 _Name = Literal["question", "text"]
 _END: Final = "\n"
 """Separates the translations from the original in `columns`. The stored JSON contains no line break."""
