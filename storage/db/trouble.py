@@ -4,7 +4,9 @@ from __future__ import annotations
 
 from enum import StrEnum
 
+from sqlalchemy.engine import ExceptionContext
 from sqlalchemy.exc import DBAPIError
+from sqlalchemy.orm.exc import StaleDataError
 
 from bot.ports import Unavailable
 from bot.text import Text
@@ -112,11 +114,31 @@ def of_driver(fault: BaseException) -> bool:
 
 
 def try_again(fault: BaseException) -> bool:
-    """PostgreSQL asks for the same transaction once more (serialisation failure, deadlock), another
-    instance was first with the same row, or the connection broke and a new one may do."""
+    """Return whether repeating the transaction may succeed.
+
+    It may after a serialisation failure, a deadlock or a lost connection, and if another instance was first to insert
+    the same row or has deleted a row that this transaction changes.
+    """
+    if isinstance(fault, StaleDataError):
+        return True
     fault = _unwrapped(fault)
     state = getattr(fault, "sqlstate", None)
     return of_driver(fault) and (
         state in ("40001", "40P01", "57P01", "23505")
         or (state is None and type(fault).__name__ in ("OperationalError", "InterfaceError"))
     )
+
+
+def hide_values(context: ExceptionContext) -> None:
+    """Remove stored values from the message of a PostgreSQL error. It is a listener for `handle_error`.
+
+    `hide_parameters` does not cover the server's own text, such as "DETAIL: Failing row contains (…)".
+    """
+    error = context.original_exception
+    diagnostic = getattr(error, "diag", None)
+    if diagnostic is None or not diagnostic.sqlstate:
+        return
+    # The primary message of a data exception (class 22) quotes the rejected value, too.
+    message = "invalid value" if diagnostic.sqlstate.startswith("22") else diagnostic.message_primary
+    for each in filter(None, (error, context.sqlalchemy_exception)):
+        each.args = (f"{message} (SQLSTATE {diagnostic.sqlstate})",)

@@ -4,15 +4,18 @@ from __future__ import annotations
 
 import asyncio
 import threading
+import traceback
 from collections.abc import Callable
 from typing import Any
 
 import pytest
 import sqlalchemy as sa
+from pydantic import ValidationError
 
 from bot.addresses import AccountRef
 from bot.ports import Unavailable
 from storage import answers
+from storage.glossary import Word
 from storage.groups.tables import PERSON, AccountRow, GroupRow
 from storage.session import Session
 from storage.store import BATCH, READERS, Store
@@ -490,6 +493,9 @@ async def test_unique_rules_hold(store: Store) -> None:
 
 # Rows
 
+SECRET = "console:local/malformed"
+"""A value that must not be logged, nor be mistaken for SQLite's report of a damaged file."""
+
 
 async def test_a_changed_row_counts_as_a_write_before_it_is_flushed(store: Store) -> None:
     """Else the answer would not be kept, and a request that comes twice would be done twice."""
@@ -525,7 +531,26 @@ async def test_a_returned_row_is_not_changed_by_the_next_command(store: Store) -
     assert row.name == "main"
 
 
-async def test_an_error_does_not_tell_the_values_of_its_statement(store: Store) -> None:
-    with pytest.raises(sa.exc.IntegrityError) as raised:
-        await store.write(lambda tx: tx.add(AccountRow(ref="console:local/zoe", person_id=99)))
-    assert "zoe" not in str(raised.value)
+@pytest.mark.parametrize(
+    "values",
+    [
+        pytest.param({"ref": SECRET, "person_id": 1}, id="duplicate"),
+        pytest.param({"ref": f"{SECRET}2", "person_id": None}, id="null"),
+        pytest.param({"ref": f"{SECRET}2", "person_id": SECRET}, id="wrong type"),
+    ],
+)
+async def test_an_error_does_not_contain_the_values_of_its_statement(
+    store: Store, values: dict[str, object]
+) -> None:
+    await store.write(lambda tx: tx.person_of(AccountRef.parse(SECRET), "zoe", START))
+    with pytest.raises(sa.exc.DBAPIError) as raised:
+        await store.write(lambda tx: tx.add(AccountRow(**values)))
+    logged = "".join(traceback.format_exception(raised.value))
+    assert "INSERT INTO account" in logged
+    assert SECRET not in logged
+
+
+def test_a_validation_error_does_not_contain_the_values_of_its_row() -> None:
+    with pytest.raises(ValidationError, match="meaning") as raised:
+        Word.model_validate({"word": SECRET})
+    assert SECRET not in str(raised.value)
