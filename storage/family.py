@@ -13,7 +13,7 @@ from sqlmodel import Field, col, func, select
 
 from bot.frozen import frozen
 from bot.people import Group, Stage
-from storage.db.base import KeptText, Model, enum, moment, table
+from storage.db.base import KeptText, Model, ReadModel, enum, moment, table
 from storage.db.session import Session
 from storage.groups.people import GROUP_COLUMNS, as_group
 from storage.groups.tables import COORDINATES, GROUP, SEAT
@@ -49,7 +49,7 @@ class LinkRow(LinkBase, table=True):
     __tablename__ = "family_link"
 
 
-class Link(LinkBase):
+class Link(LinkBase, ReadModel):
     """A link with the names of both groups and the parent's time zone, in which its dates are shown."""
 
     part: str

@@ -6,7 +6,7 @@ import sqlalchemy as sa
 from sqlmodel import Field, col, delete, func, select
 
 from bot.text import Text
-from storage.db.base import KeptText, Model, moment, personal, table
+from storage.db.base import KeptText, Model, ReadModel, moment, personal, table
 from storage.db.normalize import folded
 from storage.db.session import Session
 from storage.groups.seats import named
@@ -31,7 +31,7 @@ class WordRow(WordBase, table=True):
     __tablename__ = "glossary_word"
 
 
-class Word(WordBase):
+class Word(WordBase, ReadModel):
     """A glossary entry with its author's name."""
 
     name: str

@@ -14,7 +14,7 @@ from sqlmodel import Field, col, func, select
 
 from bot.frozen import frozen
 from bot.people import Group, Stage
-from storage.db.base import ALWAYS, KeptText, Model, enum, moment, table
+from storage.db.base import ALWAYS, KeptText, Model, ReadModel, enum, moment, table
 from storage.db.session import Session
 from storage.family import OtherGroup
 from storage.groups.people import GROUP_COLUMNS, as_group
@@ -105,7 +105,7 @@ class SideRow(SideBase, table=True):
     )
 
 
-class Side(SideBase):
+class Side(SideBase, ReadModel):
     """A side with the name and visibility of its group."""
 
     name: str
@@ -122,7 +122,7 @@ class Side(SideBase):
         return self.public_from is not None and self.public_from <= at
 
 
-class Request(RequestBase):
+class Request(RequestBase, ReadModel):
     """A request as the group `group_id` sees it."""
 
     group_id: int

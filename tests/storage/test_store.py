@@ -540,7 +540,7 @@ async def test_a_returned_row_is_not_changed_by_the_next_command(store: Store) -
     ],
 )
 async def test_an_error_does_not_contain_the_values_of_its_statement(
-    store: Store, values: dict[str, object]
+    store: Store, values: dict[str, Any]
 ) -> None:
     await store.write(lambda tx: tx.person_of(AccountRef.parse(SECRET), "zoe", START))
     with pytest.raises(sa.exc.DBAPIError) as raised:
@@ -554,3 +554,11 @@ def test_a_validation_error_does_not_contain_the_values_of_its_row() -> None:
     with pytest.raises(ValidationError, match="meaning") as raised:
         Word.model_validate({"word": SECRET})
     assert SECRET not in str(raised.value)
+
+
+def test_assigning_to_a_read_model_is_an_error() -> None:
+    word = Word(
+        group_id=1, folded="pdp", key="key", word="PDP", meaning="old", author=1, at=START, name="ana"
+    )
+    with pytest.raises(ValidationError, match="frozen"):
+        word.sqlmodel_update({"meaning": "new"})
