@@ -12,6 +12,7 @@ import sqlalchemy as sa
 
 from bot.daily import MAILED
 from bot.people import Group
+from storage.db.base import make_update
 from storage.db.session import Session
 from storage.digests import DIGEST
 from storage.groups import groups
@@ -102,12 +103,12 @@ def is_list_paused(session: Session, address: str, now: datetime) -> bool:
 
 
 def set_owner(session: Session, kind: RecipientKind, key: str, owner_number: int) -> None:
-    """Make a participant responsible for a recipient, which resumes it. A loaded row is not refreshed."""
+    """Make a participant responsible for a recipient, which resumes it."""
     source = _SOURCES[kind]
-    session.exec(sa.update(source.table).where(source.key == key).values(owner_number=owner_number))
+    session.exec(make_update(source.table).where(source.key == key).values(owner_number=owner_number))
 
 
 def pause_all(session: Session) -> None:
     """Pause every recipient on this server."""
     for source in _SOURCES.values():
-        session.exec(sa.update(source.table).values(owner_number=NO_OWNER))
+        session.exec(make_update(source.table).values(owner_number=NO_OWNER))

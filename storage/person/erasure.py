@@ -11,7 +11,7 @@ import sqlalchemy as sa
 
 from storage import answers, vault
 from storage.actions import ACTION
-from storage.db.base import ALWAYS, metadata, short_id_in
+from storage.db.base import ALWAYS, make_delete, make_update, metadata, short_id_in
 from storage.db.session import Session
 from storage.groups import people
 from storage.groups.tables import ACCOUNT, PERSON, SEAT
@@ -20,8 +20,6 @@ from storage.person import erased_accounts, own_words, personal_data
 from storage.person.personal_data import (
     Condition,
     is_theirs,
-    make_delete,
-    make_update,
     names_them,
     naming,
     texts,

@@ -5,11 +5,13 @@ from __future__ import annotations
 import sqlalchemy as sa
 
 from bot.people import Role
+from storage import digests, recipients
 from storage.groups import people, seats
 from storage.groups.tables import SEAT, PersonRow
 from storage.person import forgetting, merge_people
 from storage.person.erasure import erase
 from storage.person.forgetting import Forgetting
+from storage.recipients import RecipientKind
 from storage.session import Session
 from tests.world import START, World
 
@@ -76,6 +78,18 @@ async def test_a_membership_is_read_again_without_losing_assignments(world: Worl
         row.region = "Africa"
         assert seats.get_row(tx, BEN) is row
         assert (row.region, row.lent_role) == ("Africa", Role.FACILITATOR)
+
+    await found_group(world)
+    await world.app.store.write(check)
+
+
+async def test_changing_the_owner_of_a_recipient_updates_its_loaded_row(world: World) -> None:
+    def check(tx: Session) -> None:
+        report = digests.add(tx, "key", 1, "report", "", START, None)
+        recipients.set_owner(tx, RecipientKind.REPORT, report.key, BEN)
+        assert report.owner_number == BEN
+        recipients.pause_all(tx)
+        assert report.owner_number == recipients.NO_OWNER
 
     await found_group(world)
     await world.app.store.write(check)
