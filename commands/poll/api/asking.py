@@ -157,11 +157,13 @@ def open_office_vote(
     ready = draft(call, ask, decides=True, charter=charter, for_office=True)
     written = (f"{'+'.join(str(each + 1) for each in answers)}:{most}" for answers, most in limits)
     rules = replace(read_rules(ready.poll.rules), limits=" ".join(written), unanswered=False)
-    values: dict[str, object] = {"people": " ".join(map(str, people)), "wording": wording}
+    poll = ready.poll.model_copy(update={"people": " ".join(map(str, people)), "wording": wording})
     if names and not is_ranked:
         rules = replace(rules, method=Method.APPROVAL, confirms=True)
-        values |= {"method": rules.method.value, "options": tuple(_as_answers(names))}
-    return _open(call, ready, rules, purpose=purpose, subject=subject, needs_half=needs_half, **values)
+        poll = poll.model_copy(update={"method": rules.method.value, "options": tuple(_as_answers(names))})
+    return _open(
+        call, replace(ready, poll=poll), rules, purpose=purpose, subject=subject, needs_half=needs_half
+    )
 
 
 def _find_close(call: Call[Session], terms: Terms, lasts: timedelta | None) -> datetime | None:
@@ -176,7 +178,10 @@ def _as_ranking(ask: Open, terms: Terms, options: Sequence[str], seats: int) -> 
     return replace(ask, options=tuple(options), method=Method.RANKED, rule=counting, seats=seats)
 
 
-def _open(call: Call[Session], ready: Draft, rules: Rules, **values: object) -> Poll:
+def _open(
+    call: Call[Session], ready: Draft, rules: Rules, *, purpose: str, subject: str, needs_half: bool
+) -> Poll:
+    values = {"purpose": purpose, "subject": subject, "needs_half": needs_half}
     poll = ready.poll.model_copy(update={**values, "rules": json.dumps(rules.to_json())})
     return open_for(call, replace(ready, poll=poll))
 
