@@ -16,12 +16,13 @@ from commands.poll.results.declaring import leaves_outcome
 from commands.poll.results.outcome import outcome_of
 from commands.poll.rules.methods import Method
 from commands.poll.rules.verdict import Case
-from commands.poll.values import CARD, Outcome, State
+from commands.poll.values import CARD, Outcome
 from commands.poll.views.words import sentences
 from commands.poll.voting.participation import silent_groups
 from storage.groups import people
 from storage.polls import comments, over, pending_outcomes, poll_reports, polls
 from storage.polls.polls import Poll
+from storage.polls.states import State
 from storage.session import Session
 
 MOST: Final = 100

@@ -34,12 +34,13 @@ from commands.poll.rules.scores import LEVELS, marks_of
 from commands.poll.rules.slots import is_day, moment, stamp_of
 from commands.poll.rules.terms import Counting, Rules, read_rules
 from commands.poll.rules.verdict import Case
-from commands.poll.values import CARD, ChangeKind, ConsequenceDue, PollReopened, State
+from commands.poll.values import CARD, ConsequenceDue, PollReopened
 from commands.poll.views import card
 from storage import outbox
 from storage.groups import voter_history
 from storage.polls import about_people, ballots, charters, polls
 from storage.polls.polls import Poll, PollBase
+from storage.polls.states import ChangeKind, State
 from storage.session import Session
 
 __all__ = [

@@ -13,7 +13,7 @@ from commands.poll.rules.methods import NO, OBJECT, Method
 from commands.poll.rules.options import own_answers
 from commands.poll.rules.terms import read_rules
 from commands.poll.rules.written_answers import read_written, written_choices
-from commands.poll.values import CommentMailed, State, Visibility, VoteChanged
+from commands.poll.values import CommentMailed, VoteChanged
 from commands.poll.views import words
 from commands.poll.views.parts import part_label
 from commands.poll.views.words import ask_members, author
@@ -23,6 +23,7 @@ from commands.poll.voting.reading import is_current, languages
 from commands.poll.voting.vote import remove_vote, store_vote
 from storage.polls import polls
 from storage.polls.polls import Poll
+from storage.polls.states import State, Visibility
 from storage.session import Session
 
 __all__ = [

@@ -21,11 +21,11 @@ from commands.poll.rules.methods import Method
 from commands.poll.rules.terms import Counting, RollSize, Rules
 from commands.poll.rules.thresholds import Threshold
 from commands.poll.rules.tightening import loosened
-from commands.poll.values import Reasons, Visibility
 from commands.poll.views.rule import threshold_words
 from storage.polls import charters
 from storage.polls.charters import StoredCharter
 from storage.polls.polls import Poll, PollBase
+from storage.polls.states import Reasons, Visibility
 from storage.session import Session
 
 _METHODS = frozenset(method.value for method in Method)

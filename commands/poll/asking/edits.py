@@ -13,11 +13,12 @@ from bot.record.chain import Canonical
 from commands.poll.asking import wholes
 from commands.poll.details import rules_of
 from commands.poll.managing import add_entry
-from commands.poll.values import ChangeKind, Edit, State, Visibility
+from commands.poll.values import Edit
 from storage import notifications
 from storage.polls import ballots, parts, polls, readings, secret_ballots, signatures
 from storage.polls.polls import Poll, is_letter
 from storage.polls.readings import Asked, Texts, digest_of
+from storage.polls.states import ChangeKind, State, Visibility
 from storage.session import Session
 
 _UNREAD_FOR: Final = timedelta(minutes=10)

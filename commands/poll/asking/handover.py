@@ -14,7 +14,6 @@ from bot.text.phrases import of_group
 from commands.poll.commands import Handover
 from commands.poll.managing import add_entry, may_change, require_not_about_office
 from commands.poll.results.declaring import why_not_neutral
-from commands.poll.values import State
 from commands.poll.views import conflicts
 from commands.poll.views.words import button
 from storage import notifications
@@ -22,6 +21,7 @@ from storage.groups import groups, interests, seats
 from storage.groups.seats import MemberSeat
 from storage.polls import polls
 from storage.polls.polls import Poll
+from storage.polls.states import State
 from storage.session import Session
 
 

@@ -7,10 +7,11 @@ from datetime import datetime
 from bot.boundary import Reply
 from bot.feature import Call
 from commands.poll.commands import CameLate
-from commands.poll.values import CARD, State
+from commands.poll.values import CARD
 from storage import notifications, outbox
 from storage.polls import polls
 from storage.polls.polls import PollBase
+from storage.polls.states import State
 from storage.session import Session
 
 

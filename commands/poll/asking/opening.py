@@ -33,7 +33,7 @@ from commands.poll.details import MOST_OPEN, roll_as_json, roll_of, rules_of, se
 from commands.poll.managing import add_entry
 from commands.poll.rules.methods import Method
 from commands.poll.rules.terms import KeptPlaces, RollSize, Rules, roll_total
-from commands.poll.values import CARD, MIN_DURATION_FOR_REMINDER, REMINDER, State, Visibility
+from commands.poll.values import CARD, MIN_DURATION_FOR_REMINDER, REMINDER
 from commands.poll.views import card, page
 from commands.poll.views import everybody as everybody_views
 from commands.poll.views.words import button
@@ -58,6 +58,7 @@ from storage.polls import (
 from storage.polls.office_votes import Roll
 from storage.polls.polls import Poll
 from storage.polls.readings import Asked
+from storage.polls.states import State, Visibility
 from storage.session import Session
 
 MORE_DAYS = Text("More time to vote")

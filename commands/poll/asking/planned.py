@@ -17,13 +17,14 @@ from commands.poll.managing import add_entry
 from commands.poll.results.outcome import outcome_of
 from commands.poll.rules.results import Result
 from commands.poll.rules.terms import LEAST_SECRET, roll_total
-from commands.poll.values import CARD, ChangeKind, State
+from commands.poll.values import CARD
 from commands.poll.views.words import ask_again
 from commands.poll.voting.eligibility import roll_now
 from storage import news, notices, outbox
 from storage.groups import groups, people
 from storage.polls import charters, parts, polls, repeats
 from storage.polls.polls import Poll
+from storage.polls.states import ChangeKind, State
 from storage.session import Session
 
 UNANSWERED = 3

@@ -17,10 +17,10 @@ from bot.text import Code, Text, When
 from commands.poll.asking.validate import WEEK, is_check_in
 from commands.poll.commands import Open
 from commands.poll.rules.methods import Method
-from commands.poll.values import State
 from storage.polls import repeats
 from storage.polls.polls import PollBase
 from storage.polls.repeats import PollRepeat
+from storage.polls.states import State
 from storage.session import Session
 
 

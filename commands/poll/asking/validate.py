@@ -29,13 +29,13 @@ from commands.poll.rules.secrecy import FEW
 from commands.poll.rules.slots import moment
 from commands.poll.rules.terms import RollSize, Rules, roll_total
 from commands.poll.rules.thresholds import BadFraction, Threshold
-from commands.poll.values import Reasons, State, Visibility
 from commands.poll.voting.eligibility import count_office_roll, roll_now
 from storage.polls import office_votes
 from storage.polls.charters import StoredCharter
 from storage.polls.office_votes import Roll
 from storage.polls.polls import Poll, to_everybody
 from storage.polls.readings import Asked
+from storage.polls.states import Reasons, State, Visibility
 from storage.session import Session
 
 WEEK = timedelta(days=7)

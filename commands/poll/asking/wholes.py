@@ -12,11 +12,11 @@ from bot.boundary import Reply
 from bot.feature import Call
 from commands.poll.commands import Check
 from commands.poll.details import roll_as_json, roll_of, rules_of, seats_of
-from commands.poll.values import State
 from commands.poll.voting.turnout import asked_at, with_time
 from storage import outbox
 from storage.polls import parts, polls
 from storage.polls.polls import Poll
+from storage.polls.states import State
 from storage.session import Session
 
 VOTES_AT_ONCE: Final = 10_000

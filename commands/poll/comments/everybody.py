@@ -15,13 +15,14 @@ from bot.text import Day, Text, verbatim
 from commands.poll import managing
 from commands.poll.comments import guests
 from commands.poll.details import details_of
-from commands.poll.values import Details, State
+from commands.poll.values import Details
 from commands.poll.views import everybody as views
 from commands.poll.views import letters
 from commands.poll.views import page as poll_page
 from storage.polls import comments, polls, signatures
 from storage.polls.comments import WaitingText
 from storage.polls.polls import Poll
+from storage.polls.states import State
 from storage.session import Session
 
 LISTED, ON_PAGE = 25, 1000

@@ -14,12 +14,13 @@ from commands.poll.asking.charter_limits import terms_of
 from commands.poll.details import rules_of
 from commands.poll.results.declaring import Evidence, declarers, evidence
 from commands.poll.rules.methods import Method
-from commands.poll.values import CARD, ChangeKind
+from commands.poll.values import CARD
 from commands.poll.voting.turnout import needed_in
 from storage import meetings, outbox
 from storage.groups import groups
 from storage.polls import ballots, objections, polls, rolls
 from storage.polls.polls import Poll
+from storage.polls.states import ChangeKind
 from storage.session import Session
 
 _OUTAGE: Final = timedelta(hours=1)

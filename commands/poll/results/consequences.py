@@ -21,12 +21,13 @@ from commands.poll.results.outcome import failure_of
 from commands.poll.rules.methods import Method
 from commands.poll.rules.options import place
 from commands.poll.rules.terms import read_rules
-from commands.poll.values import ConsequenceDue, State
+from commands.poll.values import ConsequenceDue
 from commands.poll.views.words import button
 from storage import news, notifications
 from storage.groups import groups, people, seats
 from storage.polls import consequences, elections, polls
 from storage.polls.polls import Poll, PollBase
+from storage.polls.states import State
 from storage.session import Session
 
 TOLD_FOR = timedelta(days=14)

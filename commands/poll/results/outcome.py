@@ -17,7 +17,7 @@ from commands.poll.results.declaring import declarers, tied_answers
 from commands.poll.rules.methods import Method
 from commands.poll.rules.results import Result
 from commands.poll.rules.secrecy import without_small_numbers
-from commands.poll.values import Outcome, State, Visibility, is_over
+from commands.poll.values import Outcome, is_over
 from commands.poll.views import declared, result, wholes
 from commands.poll.views import elections as election_views
 from storage.polls import comments, contests, elections, over, polls, signatures
@@ -25,6 +25,7 @@ from storage.polls.contests import Step
 from storage.polls.decisions import Decision, DecisionState
 from storage.polls.over import Over
 from storage.polls.polls import PollBase
+from storage.polls.states import State, Visibility
 from storage.session import Session
 
 

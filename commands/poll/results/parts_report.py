@@ -6,12 +6,13 @@ from bot.blocks import Block
 from bot.feature import Call
 from commands.poll.results.outcome import outcomes_of_parts
 from commands.poll.rules.grades import Grade, grade
-from commands.poll.values import Details, State
+from commands.poll.values import Details
 from commands.poll.views import grades, report
 from commands.poll.views import parts as views
 from commands.poll.views.report import PartReport
 from storage.polls import ballots, contests, objections, parts, polls
 from storage.polls.polls import Poll
+from storage.polls.states import State
 from storage.session import Session
 
 

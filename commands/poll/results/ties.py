@@ -26,12 +26,13 @@ from commands.poll.rules.draws import after_draw, to_draw
 from commands.poll.rules.methods import Method
 from commands.poll.rules.results import Result
 from commands.poll.rules.totals import rankings
-from commands.poll.values import DRAW, State
+from commands.poll.values import DRAW
 from commands.poll.views import answers, draws
 from storage import outbox
 from storage.groups import groups, people, seats
 from storage.polls import about_people, polls, ties
 from storage.polls.polls import Poll
+from storage.polls.states import State
 from storage.polls.ties import PollTie
 from storage.session import Session
 

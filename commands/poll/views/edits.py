@@ -9,9 +9,10 @@ from bot.blocks import Block, Paragraph, State
 from bot.text import Day, Text, When, Words, listing
 from bot.text.catalog import own_name
 from bot.text.phrases import lines, who
-from commands.poll.values import ChangeKind, Edit
+from commands.poll.values import Edit
 from commands.poll.views.words import sentences
 from storage.polls.polls import Change
+from storage.polls.states import ChangeKind
 
 _MOST: Final = 5
 """Edits that are told. The record has them all."""

@@ -9,9 +9,10 @@ from bot.text.seat_words import capital
 from commands.poll.rules.methods import NO, YES, Method
 from commands.poll.rules.results import Result
 from commands.poll.rules.thresholds import MAJORITY
-from commands.poll.values import Details, Outcome, State
+from commands.poll.values import Details, Outcome
 from commands.poll.views import draws, words
 from commands.poll.views.rule import counted_together, what_decides
+from storage.polls.states import State
 
 
 def paragraph(details: Details, outcome: Outcome) -> Words:

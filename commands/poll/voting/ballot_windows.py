@@ -22,7 +22,6 @@ from commands.poll.rules.rankings import tiers_of
 from commands.poll.rules.scores import LEVELS, NONE, marks_of, stored_marks
 from commands.poll.rules.slots import is_day, is_unsocial, moment
 from commands.poll.rules.terms import read_rules
-from commands.poll.values import Reasons, Visibility
 from commands.poll.views import words
 from commands.poll.views.card import ASKS
 from commands.poll.views.elections import NONE_OF_THEM
@@ -30,6 +29,7 @@ from commands.poll.voting import part_windows
 from storage.polls import elections, secret_ballots
 from storage.polls.elections import Candidate
 from storage.polls.polls import Poll
+from storage.polls.states import Reasons, Visibility
 from storage.session import Session
 
 _MOST_RADIO: Final = 5

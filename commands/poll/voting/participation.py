@@ -11,8 +11,8 @@ from bot.reports import Item, ReportContext, Share
 from bot.text import Text, Usual
 from bot.text.seat_words import capital
 from commands.poll.results import result_json
-from commands.poll.values import State
 from storage.polls import poll_reports
+from storage.polls.states import State
 from storage.session import Session
 
 QUARTER: Final = timedelta(days=91)

@@ -9,11 +9,11 @@ from bot.feature import Call
 from bot.notifications import NEW_WINDOW
 from bot.text import Words
 from bot.text.translated import code_of
-from commands.poll.values import ChangeKind, Visibility
 from commands.poll.views import edits
 from storage.groups import people
 from storage.polls import polls
 from storage.polls.polls import Poll
+from storage.polls.states import ChangeKind, Visibility
 from storage.session import Session
 
 

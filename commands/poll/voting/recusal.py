@@ -13,7 +13,6 @@ from commands.poll.details import roll_as_json, roll_of
 from commands.poll.managing import add_entry, must_be_open
 from commands.poll.rules.methods import OBJECT
 from commands.poll.rules.terms import with_substitute, without_member
-from commands.poll.values import State
 from commands.poll.views import conflicts
 from commands.poll.views.words import button
 from commands.poll.voting import part_votes
@@ -21,7 +20,7 @@ from commands.poll.voting.eligibility import return_own_place
 from commands.poll.voting.vote import STEPPED_ASIDE, remove_vote, report_objection, require_can_change_vote
 from storage import notifications
 from storage.polls import alternates, parts, polls, rolls
-from storage.polls.states import OffReason
+from storage.polls.states import OffReason, State
 from storage.session import Session
 
 

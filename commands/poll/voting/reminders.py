@@ -13,7 +13,7 @@ from bot.refusals import Refusal
 from bot.text import Plural, Text, Words, listing
 from commands.poll.commands import Nudge, Tell
 from commands.poll.managing import add_entry, must_be_open, must_be_whole, must_manage, must_take_votes
-from commands.poll.values import CARD, REMINDER, State
+from commands.poll.values import CARD, REMINDER
 from commands.poll.views import announcement, answers
 from commands.poll.views.card import notification
 from commands.poll.voting import awaited
@@ -21,6 +21,7 @@ from storage import news, notifications, outbox
 from storage.groups import groups, people
 from storage.polls import participation, polls
 from storage.polls.polls import Poll
+from storage.polls.states import State
 from storage.session import Session
 
 PAUSE = timedelta(hours=24)

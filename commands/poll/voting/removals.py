@@ -13,11 +13,12 @@ from commands.poll.details import open_polls, roll_as_json, roll_of
 from commands.poll.managing import add_entry
 from commands.poll.results.outcome import outcome_of
 from commands.poll.rules.terms import without_member
-from commands.poll.values import TIME_AFTER_RECOUNT, ChangeKind
+from commands.poll.values import TIME_AFTER_RECOUNT
 from commands.poll.views.words import ask_again
 from commands.poll.voting.vote import remove_vote
 from storage.polls import alternates, parts, polls, rolls
 from storage.polls.polls import Poll
+from storage.polls.states import ChangeKind
 from storage.session import Session
 
 _TOLD = 5

@@ -10,10 +10,10 @@ from commands.poll.asking.changes import stay_open
 from commands.poll.commands import Renew
 from commands.poll.details import open_polls
 from commands.poll.managing import add_entry
-from commands.poll.values import ChangeKind, State, Visibility
 from storage import notifications
 from storage.polls import ballots, parts, secret_ballots
 from storage.polls.polls import Poll
+from storage.polls.states import ChangeKind, State, Visibility
 from storage.session import Session
 
 TIME_TO_VOTE = timedelta(days=3)
