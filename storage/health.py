@@ -23,7 +23,7 @@ from storage.db.base import metadata
 from storage.db.trouble import Kind, StorageTrouble
 from storage.groups.tables import COORDINATES, GROUP, HOME, SEAT
 from storage.outages import OUTAGE
-from storage.outbox import OUTBOX, PARKED, PENDING, SENDING
+from storage.outbox import OUTBOX, OutboxState
 from storage.record import ENTRY
 
 ROOM = 100 * 2**20
@@ -186,7 +186,10 @@ def _messages(connection: sa.Connection) -> Iterator[Finding]:
         )
     states = sa.select(OUTBOX.c.state, sa.func.count()).group_by(OUTBOX.c.state)
     counts: dict[str, int] = {each.state: each[1] for each in connection.execute(states)}
-    waiting, parked = counts.get(PENDING, 0) + counts.get(SENDING, 0), counts.get(PARKED, 0)
+    waiting, parked = (
+        counts.get(OutboxState.PENDING, 0) + counts.get(OutboxState.SENDING, 0),
+        counts.get(OutboxState.PARKED, 0),
+    )
     mend = "The coordinators of these groups see why in /inbox, and can post them again." if parked else ""
     yield Finding("messages", f"{waiting} wait, {parked} could not be posted", mend)
 

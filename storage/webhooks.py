@@ -12,7 +12,7 @@ from storage import outbox
 from storage.db.base import KeptText, Model, moment, table
 from storage.db.session import Session
 from storage.groups.tables import COORDINATES, in_own_groups
-from storage.outbox import IS_UNSENT, PARKED, PENDING, OutboxRow
+from storage.outbox import IS_UNSENT, OutboxRow, OutboxState
 
 COMPARE: Final = "webhook compare"
 """The kind of timer that checks a decision for changes. Its subject is the group's id and the short id: "7/D-4"."""
@@ -113,11 +113,16 @@ def backlog(session: Session, address: str) -> Backlog:
 def send_again(session: Session, address: str, at: datetime) -> None:
     """Retry a webhook's queued messages and dead letters now. They keep their ids."""
     session.promised = True
-    unsent = col(OutboxRow.address) == address, col(OutboxRow.state).in_((PENDING, PARKED))
-    session.exec(update(OutboxRow).where(*unsent).values(state=PENDING, not_before=at, tries=0, trouble=""))
+    unsent = (
+        col(OutboxRow.address) == address,
+        col(OutboxRow.state).in_((OutboxState.PENDING, OutboxState.PARKED)),
+    )
+    session.exec(
+        update(OutboxRow).where(*unsent).values(state=OutboxState.PENDING, not_before=at, tries=0, trouble="")
+    )
 
 
 def forget_failed(session: Session, address: str, of_kind: str) -> None:
     """Delete a webhook's dead letters of one kind."""
     messages = col(OutboxRow.address) == address, col(OutboxRow.kind) == of_kind
-    session.exec(delete(OutboxRow).where(*messages, col(OutboxRow.state) == PARKED))
+    session.exec(delete(OutboxRow).where(*messages, col(OutboxRow.state) == OutboxState.PARKED))

@@ -16,7 +16,7 @@ from storage.db.base import Model, moment, personal, table
 from storage.db.session import Session
 from storage.db.upsert import upsert
 from storage.groups.tables import SITTING, AccountRow, SeatRow
-from storage.outbox import OUTBOX, PENDING
+from storage.outbox import OUTBOX, OutboxState
 
 
 class CodeRow(Model, table=True):
@@ -192,7 +192,9 @@ def bring_messages(session: Session, person_id: int, account: AccountRef, at: da
     target = ChannelRef.private(account)
     others = [str(ChannelRef.private(other)) for other in accounts(session, person_id) if other != account]
     # Cards stay where they were posted, and a message that is being sent is not interrupted.
-    pending = sa.update(OUTBOX).where(OUTBOX.c.address.in_(others), ~OUTBOX.c.card, OUTBOX.c.state == PENDING)
+    pending = sa.update(OUTBOX).where(
+        OUTBOX.c.address.in_(others), ~OUTBOX.c.card, OUTBOX.c.state == OutboxState.PENDING
+    )
     session.promised = True
     if others:
         session.exec(pending.values(address=str(target), platform=target.platform, not_before=at, tries=0))

@@ -15,7 +15,7 @@ from storage.db.base import ALWAYS, make_delete, make_update, metadata, short_id
 from storage.db.session import Session
 from storage.groups import people
 from storage.groups.tables import ACCOUNT, PERSON, SEAT
-from storage.outbox import OUTBOX, PENDING, SENT, TIMER
+from storage.outbox import OUTBOX, TIMER, OutboxState
 from storage.person import erased_accounts, own_words, personal_data
 from storage.person.personal_data import (
     Condition,
@@ -182,6 +182,6 @@ def _select_cards_with_text(group_id: int, number: int) -> list[sa.Select[str]]:
 
 
 def _redraw_cards(session: Session, keys: list[sa.Select[str]]) -> None:
-    state = sa.case((OUTBOX.c.state == SENT, PENDING), else_=OUTBOX.c.state)
+    state = sa.case((OUTBOX.c.state == OutboxState.SENT, OutboxState.PENDING), else_=OUTBOX.c.state)
     cards = make_update(OUTBOX).where(OUTBOX.c.card, OUTBOX.c.subject.in_(sa.union_all(*keys)))
     session.exec(cards.values(stale=True, state=state))

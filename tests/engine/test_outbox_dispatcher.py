@@ -33,7 +33,7 @@ SILENT = TimeoutError()
 
 GIVEN_UP: Any = (
     sa.select(outbox.OUTBOX.c.subject, outbox.OUTBOX.c.trouble)
-    .where(outbox.OUTBOX.c.state == outbox.PARKED)
+    .where(outbox.OUTBOX.c.state == outbox.OutboxState.PARKED)
     .order_by(outbox.OUTBOX.c.id)
 )
 
