@@ -6,7 +6,7 @@ from typing import Any, Literal
 
 from alembic import context
 from alembic.autogenerate.api import AutogenContext
-from sqlmodel import AutoString
+from sqlmodel import AutoString, UTCDateTime
 
 from storage.db.base import Strings, UtcDateTime
 from storage.tables import metadata, share_conditions
@@ -16,7 +16,9 @@ def written(kind: str, item: Any, _context: AutogenContext) -> str | Literal[Fal
     """How our types are written in a new migration."""
     if kind == "type" and isinstance(item, AutoString):
         return "sa.String()"
-    if kind == "type" and isinstance(item, UtcDateTime):
+    if kind == "type" and isinstance(
+        item, UtcDateTime | UTCDateTime
+    ):  # The latter is a plain `datetime` field.
         return "UtcDateTime()"
     if kind == "type" and isinstance(item, Strings):
         return "sa.Text()"
