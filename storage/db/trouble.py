@@ -141,4 +141,4 @@ def hide_values(context: ExceptionContext) -> None:
     # The primary message of a data exception (class 22) quotes the rejected value, too.
     message = "invalid value" if diagnostic.sqlstate.startswith("22") else diagnostic.message_primary
     for each in filter(None, (error, context.sqlalchemy_exception)):
-        each.args = (f"{message} (SQLSTATE {diagnostic.sqlstate})",)
+        each.args = (f"({type(error).__name__}) {message}",)
