@@ -109,6 +109,7 @@ async def post(story_url: str) -> AsyncIterator[Post]:
 # Trying again
 
 
+@pytest.mark.logs_errors("message_error")
 async def test_it_is_tried_again_with_longer_and_longer_pauses(post: Post) -> None:
     post.gateway.fails(refused(), refused(), BROKEN)
     await post.says("ready")
@@ -460,6 +461,7 @@ async def test_what_was_being_sent_at_a_crash_is_doubtful_and_not_repeated(post:
     assert post.gateway.looked == [START], "however long nobody was there"
 
 
+@pytest.mark.logs_errors("message_error")
 async def test_what_was_posted_but_could_not_be_noted_is_not_repeated(post: Post) -> None:
     """The database fails just after the platform took the message."""
 
@@ -476,6 +478,7 @@ async def test_what_was_posted_but_could_not_be_noted_is_not_repeated(post: Post
     assert post.gateway.posted == ["Tea! ready"]
 
 
+@pytest.mark.logs_errors("message_error")
 async def test_when_only_noting_it_failed_it_is_looked_for(post: Post) -> None:
     def clash(tx: Session) -> None:
         raise LookupError("the note could not be written")
@@ -503,6 +506,7 @@ async def test_what_there_is_no_need_to_say_any_more_is_dropped(post: Post) -> N
     assert await post.parked() == []
 
 
+@pytest.mark.logs_errors("message_error")
 async def test_words_that_cannot_be_found_do_not_hold_up_others(
     post: Post, caplog: pytest.LogCaptureFixture
 ) -> None:
