@@ -40,10 +40,12 @@ async def test_a_backup_from_a_random_moment_is_restored(tmp_path: Path) -> None
     proven(await restores.results_hold(tmp_path, 3, restores.draws("short")), least=3)
 
 
+@pytest.mark.logs_errors("store_unavailable")
 async def test_the_disk_is_full(tmp_path: Path) -> None:
     proven(await faults.disk(tmp_path, 3), least=3)
 
 
+@pytest.mark.logs_errors("store_unavailable")
 async def test_people_read_why_nothing_is_saved(tmp_path: Path) -> None:
     room = tea.build(f"sqlite:///{tmp_path / 'tea.db'}", {}, VirtualClock(START))
     await room.engine.handle(request("/tea house Ceylon", "house"))
@@ -62,6 +64,7 @@ async def test_people_read_why_nothing_is_saved(tmp_path: Path) -> None:
     await room.close()
 
 
+@pytest.mark.logs_errors("clock_leapt")
 async def test_the_clock_leaps(database_url: str) -> None:
     proven(await faults.clock(database_url, 8), least=8)
 

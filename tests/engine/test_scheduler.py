@@ -195,6 +195,7 @@ async def test_what_became_due_while_we_were_down_is_done_in_the_order_of_its_mo
 # What fails
 
 
+@pytest.mark.logs_errors("timer_failed")
 async def test_one_that_fails_holds_up_nobody_and_is_tried_again(
     tearoom: World, caplog: pytest.LogCaptureFixture
 ) -> None:
@@ -211,6 +212,7 @@ async def test_one_that_fails_holds_up_nobody_and_is_tried_again(
     assert await tearoom.reads(lambda tx: tea.timers_due(tx, "tea burst", "cup1x1")) == [START + HOUR]
 
 
+@pytest.mark.logs_errors("timer_failed")
 async def test_a_kind_that_nobody_knows_any_more_is_kept_for_whoever_does(tearoom: World) -> None:
     await kitchen(tearoom)
     await tearoom.app.store.write(lambda tx: outbox.add_timer(tx, "tea ceremony", "cup1x1", START + HOUR))
@@ -226,6 +228,7 @@ async def test_a_promise_about_something_that_is_gone_is_dropped(tearoom: World)
     assert await struck(tearoom) == []
 
 
+@pytest.mark.logs_errors("timer_failed")
 async def test_a_fault_leaves_nothing_half_done(tearoom: World) -> None:
     ana = await kitchen(tearoom)
     before = await tearoom.reads(lambda tx: record.head(tx, 1))
@@ -400,6 +403,7 @@ async def test_stopping_finishes_the_message_that_is_being_sent(
     assert caplog.messages == []
 
 
+@pytest.mark.logs_errors("apscheduler.executors.default", "job_failed")
 async def test_a_failed_job_is_logged_and_stays_scheduled(
     clockwork: tuple[tea.TeaRoom, Faulty], caplog: pytest.LogCaptureFixture
 ) -> None:
