@@ -13,7 +13,7 @@ from typing import Final
 
 from bot.addresses import MessageRef
 from bot.frozen import frozen
-from bot.text import Bold, Code, Text, Words
+from bot.i18n import Bold, Code, Text, Words
 
 
 class Area(StrEnum):

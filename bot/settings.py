@@ -29,7 +29,7 @@ from pydantic_settings import (
     SettingsError,
 )
 
-from bot.webhooks import Networks
+from bot.models.webhooks import Networks
 
 DATABASE = "sqlite:///convenor.db"
 ENV_FILE = ".env"

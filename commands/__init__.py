@@ -2,62 +2,43 @@
 
 from __future__ import annotations
 
-from bot.feature import Feature
-from commands import (
-    account,
-    action,
-    charter,
-    decision,
-    digest,
-    election,
-    family,
-    glossary,
-    group,
-    letter,
-    meeting,
-    member,
-    objection,
-    personal,
-    place,
-    poll,
-    privacy,
-    recipient,
-    record,
-    reminder,
-    report,
-    request,
-    rota,
-    token,
-    webhook,
-    words,
-)
+from bot.framework.feature import Feature
+from commands import action_items, digests, polls, reminders, rotation
+from commands.general import account, audit, groups, members
+from commands.general.account import privacy, security
+from commands.general.groups import glossary, subgroups
+from commands.general.integrations import recipients, tokens, webhooks
+from commands.general.members import sync
+from commands.governance import charters, decisions, elections, liaisons, meetings, objections, reports
+from commands.governance.charters import policies
+from commands.polls import email_replies
 from storage.session import Session
 
 FEATURES: tuple[Feature[Session], ...] = (
-    personal.feature,
-    privacy.feature,
-    group.feature,
-    charter.feature,
-    words.feature,
-    member.feature,
-    poll.feature,
-    election.feature,
-    objection.feature,
-    decision.feature,
-    letter.feature,
-    rota.feature,
-    digest.feature,
-    action.feature,
-    request.feature,
-    family.feature,
-    reminder.feature,
-    meeting.feature,
-    report.feature,
-    record.feature,
-    place.feature,
-    glossary.feature,
-    token.feature,
-    webhook.feature,
-    recipient.feature,
     account.feature,
+    privacy.feature,
+    groups.feature,
+    charters.feature,
+    policies.feature,
+    members.feature,
+    polls.feature,
+    elections.feature,
+    objections.feature,
+    decisions.feature,
+    email_replies.feature,
+    rotation.feature,
+    digests.feature,
+    action_items.feature,
+    liaisons.feature,
+    subgroups.feature,
+    reminders.feature,
+    meetings.feature,
+    reports.feature,
+    audit.feature,
+    sync.feature,
+    glossary.feature,
+    tokens.feature,
+    webhooks.feature,
+    recipients.feature,
+    security.feature,
 )

@@ -11,8 +11,8 @@ from collections.abc import Iterator
 from pathlib import Path
 from urllib.parse import quote
 
-from bot.app.wiring import manifest
-from bot.commands import Right
+from bot.app.bootstrap import manifest
+from bot.framework.commands import Right
 from bot.settings import Settings
 from commands import FEATURES
 

@@ -10,17 +10,17 @@ from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from pathlib import Path
 
-from adapters.console.callers import Callers
 from adapters.console.layout import MARGIN, fold, indented
 from adapters.console.play import perform
 from adapters.console.script import Line, Passes, Presses, Says, read_script
-from adapters.console.stage import Build, Stage, Step
-from bot.boundary import Reader
+from adapters.console.simulation import Build, Stage, Step
+from adapters.console.users import Callers
 from bot.frozen import frozen
+from bot.i18n import At, Code, Text, Words
+from bot.models.interactions import Reader
+from bot.rendering.formatter import PlainMarkup, short, write
+from bot.rendering.text_width import WIDTH, columns, padded
 from bot.system import VirtualClock
-from bot.text import At, Code, Text, Words
-from bot.text.columns import WIDTH, columns, padded
-from bot.text.writer import PlainMarkup, short, write
 
 SCRIPT = Path(__file__).with_name("demo.txt")
 START = datetime(2027, 3, 1, 9, 0, tzinfo=UTC)

@@ -8,8 +8,8 @@ from datetime import datetime
 from functools import cached_property
 
 from bot.addresses import ChannelRef, MessageRef
-from bot.boundary import View
-from bot.text.plain import plain
+from bot.models.interactions import View
+from bot.rendering.plain_text import plain
 
 PLATFORM = "console"
 SPACE = "local"

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from adapters.console.callers import MAIN
-from adapters.console.stage import Post, Step
-from bot.refusals import Why
-from bot.text.columns import WIDTH, columns, wrapped
+from adapters.console.simulation import Post, Step
+from adapters.console.users import MAIN
+from bot.errors import Why
+from bot.rendering.text_width import WIDTH, columns, wrapped
 
 FEW = 3
 """If so many lines are new, or fewer, we show only these."""

@@ -7,8 +7,8 @@ import threading
 from collections.abc import Callable, Sequence
 from contextlib import suppress
 
-from adapters.console.window import Style
-from bot.text.columns import WIDTH
+from adapters.console.terminal import Style
+from bot.rendering.text_width import WIDTH
 
 
 class Pipe:

@@ -6,10 +6,10 @@ import json
 from collections.abc import Callable, Iterable
 from typing import assert_never
 
-from adapters.console.callers import MAIN
 from adapters.console.layout import transcript
 from adapters.console.script import Changes, Line, Moves, Passes, Presses, Restarts, Says
-from adapters.console.stage import Build, Stage, Step
+from adapters.console.simulation import Build, Stage, Step
+from adapters.console.users import MAIN
 from bot.system import VirtualClock
 
 

@@ -19,7 +19,7 @@ import re
 from collections.abc import Iterator, Sequence
 from datetime import timedelta
 
-from adapters.console.callers import DM, MAIN, NAME
+from adapters.console.users import DM, MAIN, NAME
 from bot.frozen import frozen
 from bot.parse import tokenizer
 

@@ -9,21 +9,21 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 
-from adapters.console.callers import DM, MAIN, NAME, Callers, account, named, where
 from adapters.console.completion import Completion
-from adapters.console.dialogue import fill
-from adapters.console.feed import Feed
+from adapters.console.forms import fill
 from adapters.console.gateway import Recorder
 from adapters.console.layout import fold
 from adapters.console.script import Unreadable, read_span
-from adapters.console.stage import App, pass_time
-from adapters.console.window import Candidate, Style, Window
+from adapters.console.simulation import App, pass_time
+from adapters.console.terminal import Candidate, Style, Window
+from adapters.console.transcript import Feed
+from adapters.console.users import DM, MAIN, NAME, Callers, account, named, where
 from bot.addresses import ChannelRef
-from bot.boundary import Form, Reader, Reply, Request
+from bot.i18n import Code, Text, Words
+from bot.models.interactions import Form, Reader, Reply, Request
+from bot.rendering.formatter import PlainMarkup, write
+from bot.rendering.plain_text import plain_reply
 from bot.system import AheadClock, VirtualClock
-from bot.text import Code, Text, Words
-from bot.text.plain import plain_reply
-from bot.text.writer import PlainMarkup, write
 
 OWN = {
     "as": Text("be somebody else: {line}", line=Code("/as ben")),

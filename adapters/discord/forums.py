@@ -7,17 +7,17 @@ from typing import Any, Final
 
 import discord
 
-from adapters.discord.faults import Refused
+from adapters.discord.errors import Refused
 from adapters.discord.internals import Route
 from adapters.discord.limits import THREAD
 from adapters.discord.markup import PLAIN
 from adapters.discord.rendering import Notice
 from bot.addresses import ChannelRef
 from bot.blocks import Tone
-from bot.boundary import View
-from bot.text import Text
-from bot.text.short import cut
-from bot.text.writer import write
+from bot.i18n import Text
+from bot.models.interactions import View
+from bot.rendering.formatter import write
+from bot.rendering.truncation import cut
 
 _CHANNEL: Final = "/channels/{channel_id}"
 _POSTS: Final = "/channels/{channel_id}/threads"

@@ -10,10 +10,10 @@ import discord
 from adapters.discord import internals
 from adapters.discord.markup import PLATFORM
 from bot.addresses import AccountRef, ChannelRef
-from bot.boundary import PlatformFacts
 from bot.frozen import frozen
-from bot.place import Sighting
-from bot.text.writer import clean
+from bot.models.interactions import PlatformFacts
+from bot.models.member_sync import Sighting
+from bot.rendering.formatter import clean
 
 ADMINISTRATOR, VIEW, SEND = 1 << 3, 1 << 10, 1 << 11
 NEEDED = {VIEW: "View Channel", SEND: "Send Messages"}

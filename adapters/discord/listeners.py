@@ -12,13 +12,13 @@ from typing import Any, Final
 
 import discord
 
-from adapters.discord import answers, internals
-from adapters.discord.faults import ANSWERED, CUT
-from adapters.discord.place import DiscordPlace
+from adapters.common.clock_skew import hear_dates
+from adapters.common.errors import apology, report
+from adapters.discord import internals, responses
+from adapters.discord.dispatch import Reception
+from adapters.discord.errors import ANSWERED, CUT
+from adapters.discord.member_events import DiscordPlace
 from adapters.discord.rate_limit import LONGEST_SLEEP, Pace
-from adapters.discord.requests import Reception
-from adapters.faults import apology, report
-from adapters.web.dates import hear_dates
 from bot.ports import Clock
 
 log = logging.getLogger(__name__)
@@ -98,7 +98,7 @@ class Listeners(Client):
         else:
             reference = report(log, "a listener failed", "discord_fault", error)
         if interaction is not None:
-            await answers.say(interaction, apology(reference))
+            await responses.say(interaction, apology(reference))
 
     async def close(self) -> None:
         """Takes nothing more, and finishes the answers that were begun: they need this client's session."""

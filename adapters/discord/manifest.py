@@ -7,19 +7,19 @@ import json
 from collections.abc import Iterator, Mapping
 from typing import Any, Final
 
-from adapters.discord.hints import LINE
+from adapters.discord.command_mentions import LINE
 from adapters.discord.limits import ABOUT, CHOICE, NAME, OPTION_TEXT
 from adapters.discord.markup import PLAIN
-from bot.boundary import Reader
-from bot.commands import Choice, Flag, Line, Lines, Many, Moment, Parsed, Person, Record
+from bot.framework.buttons import short_names
+from bot.framework.commands import Choice, Flag, Line, Lines, Many, Moment, Parsed, Person, Record
+from bot.framework.signature import Param, Spec
 from bot.frozen import frozen
-from bot.offers import short_names
+from bot.i18n import Text, Words
+from bot.i18n.catalog import known_language, translate
+from bot.models.interactions import Reader
 from bot.parse.command_finder import ROOT
-from bot.parse.spec import Param, Spec
-from bot.text import Text, Words
-from bot.text.catalog import known_language, translate
-from bot.text.short import cut
-from bot.text.writer import write
+from bot.rendering.formatter import write
+from bot.rendering.truncation import cut
 
 STRING, BOOLEAN = 3, 5
 CHAT, MESSAGE_MENU = 1, 3

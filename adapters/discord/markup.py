@@ -6,12 +6,12 @@ import re
 from datetime import datetime
 from typing import Final
 
-from adapters.discord.hints import UNTOLD, Hints
-from adapters.discord.message_pages import PageIds
+from adapters.discord.command_mentions import UNTOLD, Hints
+from adapters.discord.page_ids import PageIds
 from bot.addresses import AccountRef, ChannelRef, MessageRef
-from bot.boundary import Reader
-from bot.text import At, Day, ShortDate
-from bot.text.writer import PlainMarkup, placed
+from bot.i18n import At, Day, ShortDate
+from bot.models.interactions import Reader
+from bot.rendering.formatter import PlainMarkup, placed
 
 PLATFORM: Final = "discord"
 

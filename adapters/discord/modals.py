@@ -9,7 +9,7 @@ from typing import Any, Final, TypeVar
 import discord
 from discord import ui
 
-from adapters.discord.hints import UNTOLD, Hints
+from adapters.discord.command_mentions import UNTOLD, Hints
 from adapters.discord.limits import (
     CHOICE,
     CHOICES,
@@ -23,12 +23,12 @@ from adapters.discord.limits import (
 )
 from adapters.discord.markup import PLAIN, PLATFORM, DiscordMarkup
 from bot.blocks import told_apart
-from bot.boundary import Field, Form, Input, Reader
-from bot.parse.forms import DATES
+from bot.engine.forms import DATES
+from bot.i18n import At, Day, Text, Words
+from bot.models.interactions import Field, Form, Input, Reader
 from bot.parse.tokenizer import join_list, split_list
-from bot.text import At, Day, Text, Words
-from bot.text.short import cut, in_one_line
-from bot.text.writer import short, write
+from bot.rendering.formatter import short, write
+from bot.rendering.truncation import cut, in_one_line
 
 MARK: Final = "form~"
 """The custom id of a modal begins so. The key of its draft follows, so a restart loses nothing."""

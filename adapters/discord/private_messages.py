@@ -13,17 +13,17 @@ from typing import Final
 import discord
 from discord import ui
 
-from adapters.discord.hints import Hints
+from adapters.common.pagination import NOT_NEEDED
+from adapters.discord.command_mentions import Hints
 from adapters.discord.limits import CONTENT, ROW, ROWS
 from adapters.discord.markup import PLAIN, DiscordMarkup
-from adapters.discord.message_pages import MAX_PRIVATE_PAGES
+from adapters.discord.page_ids import MAX_PRIVATE_PAGES
 from adapters.discord.rendering import CUT, Control, Part, allow_mentions, make_view, render_parts, split_text
-from adapters.message_pages import NOT_NEEDED
 from bot.blocks import Block, Button, Buttons, Paragraph, State
-from bot.boundary import View
-from bot.text import Text, Words
-from bot.text.short import cut
-from bot.text.writer import write
+from bot.i18n import Text, Words
+from bot.models.interactions import View
+from bot.rendering.formatter import write
+from bot.rendering.truncation import cut
 
 _SEPARATOR: Final = "\n\n"
 _CONTINUED: Final = Text("Continued from above.")

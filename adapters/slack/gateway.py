@@ -13,20 +13,20 @@ from dataclasses import replace
 from datetime import datetime
 from typing import Any, Final
 
-from adapters.message_pages import MOST_PAGES, NOT_NEEDED, partly_posted
+from adapters.common.pagination import MOST_PAGES, NOT_NEEDED, partly_posted
 from adapters.slack import limits
-from adapters.slack.faults import FAULTS, Unfit, gateway_error, retry_after
+from adapters.slack.errors import FAULTS, Unfit, gateway_error, retry_after
 from adapters.slack.markup import PLATFORM
-from adapters.slack.message_pages import PageIds
-from adapters.slack.pages import posted, ringing
+from adapters.slack.page_ids import PageIds
+from adapters.slack.pagination import posted, ringing
 from adapters.slack.rate_limit import PAUSE, Pace
 from adapters.slack.rendering import Rendered, render
 from adapters.slack.workspaces import NotInstalled, Workspaces
 from bot.addresses import PRIVATE, ROLE, AccountRef, ChannelRef, MessageRef
 from bot.blocks import Breakdown, Paragraph
-from bot.boundary import View
+from bot.errors import GatewayError, Hindrance
+from bot.models.interactions import View
 from bot.ports import Unavailable, Unsearchable
-from bot.refusals import GatewayError, Hindrance
 
 PLAINLY: Final[dict[str, Any]] = {"parse": "none", "link_names": False}
 """Slack shall not turn words into links and mentions. In edits it would."""

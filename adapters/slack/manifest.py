@@ -7,15 +7,15 @@ from collections.abc import Mapping
 from enum import StrEnum
 from typing import Any
 
-from adapters.slack.http import EVENTS
-from adapters.slack.place import EVENTS as OF_PLACE
-from adapters.slack.place import MEMBERS, USER_GROUPS
-from bot.commands import Shortcut
+from adapters.slack.http_mode import EVENTS
+from adapters.slack.member_events import EVENTS as OF_PLACE
+from adapters.slack.member_events import MEMBERS, USER_GROUPS
+from bot.engine.platform import SettingsError
+from bot.framework.commands import Shortcut
+from bot.framework.signature import Spec
 from bot.parse.command_finder import ROOT
-from bot.parse.spec import Spec
-from bot.platforms import SettingsError
+from bot.rendering.truncation import cut
 from bot.settings import Settings
-from bot.text.short import cut
 
 SCOPES = ("app_mentions:read", "chat:write", "commands", "groups:read", "users:read")
 OPTIONAL = {

@@ -17,14 +17,14 @@ from adapters.slack.interaction import sound
 from adapters.slack.markup import PLATFORM, PlainSlack
 from adapters.slack.rendering import Json, mrkdwn, plain_text, render, section, sections, to_copy, words_in
 from bot.blocks import Block, Quote, told_apart
-from bot.boundary import Field, Form, Input, Reader, Suggestion, parameters
+from bot.dates.timezones import rules_of
+from bot.errors import Fault
 from bot.frozen import frozen
-from bot.moments.zones import rules_of
+from bot.i18n import Code, Text, Words
+from bot.models.interactions import Field, Form, Input, Reader, Suggestion, parameters
 from bot.parse.tokenizer import join_list, split_list
-from bot.refusals import Fault
-from bot.text import Code, Text, Words
-from bot.text.short import cut
-from bot.text.writer import write
+from bot.rendering.formatter import write
+from bot.rendering.truncation import cut
 
 FORM = "form"
 """The callback id of a modal with fields."""

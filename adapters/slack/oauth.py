@@ -16,11 +16,11 @@ from urllib.parse import urlencode
 
 from itsdangerous import BadData, URLSafeTimedSerializer
 
-from adapters.slack.faults import FAULTS, code_of
-from adapters.slack.installs import Installs
+from adapters.slack.errors import FAULTS, code_of
+from adapters.slack.installation_store import Installs
 from adapters.slack.manifest import OPTIONAL, SCOPES
 from adapters.slack.workspaces import Installed, Workspaces
-from bot.platforms import HttpRequest, HttpResponse
+from bot.engine.platform import HttpRequest, HttpResponse
 from bot.ports import Clock, Unavailable
 from bot.system import new_key
 

@@ -31,13 +31,13 @@ from bot.blocks import (
     in_chat,
     told_apart,
 )
-from bot.boundary import Reader, View
+from bot.framework.payloads import pack
 from bot.frozen import frozen
-from bot.parse.token import pack
-from bot.text import Text, Words
-from bot.text.plain import plain, push, quoted, rows, without_empty_columns
-from bot.text.short import cut
-from bot.text.writer import write
+from bot.i18n import Text, Words
+from bot.models.interactions import Reader, View
+from bot.rendering.formatter import write
+from bot.rendering.plain_text import plain, push, quoted, rows, without_empty_columns
+from bot.rendering.truncation import cut
 
 Json = dict[str, Any]
 

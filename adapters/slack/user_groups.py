@@ -10,13 +10,15 @@ from typing import Any, Final, TypeVar
 
 from slack_sdk.errors import SlackClientError
 
-from adapters.slack.faults import DENIED, FAULTS, code_of
+from adapters.slack.directory import Mentions, Names
+from adapters.slack.errors import DENIED, FAULTS, code_of
 from adapters.slack.limits import OPTIONS
 from adapters.slack.markup import PLATFORM
-from adapters.slack.names import Mentions, Names
 from adapters.slack.workspaces import NotInstalled, Workspaces
 from bot.addresses import AccountRef
-from bot.boundary import (
+from bot.frozen import frozen
+from bot.i18n import verbatim
+from bot.models.interactions import (
     MOST_IN_USER_GROUP,
     Form,
     Input,
@@ -26,11 +28,9 @@ from bot.boundary import (
     UserGroup,
     handle,
 )
-from bot.frozen import frozen
 from bot.parse.tokenizer import split_list
 from bot.ports import Unavailable
-from bot.text import verbatim
-from bot.text.writer import clean
+from bot.rendering.formatter import clean
 
 log = logging.getLogger(__name__)
 T = TypeVar("T")

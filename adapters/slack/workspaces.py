@@ -17,9 +17,9 @@ from slack_sdk.http_retry.builtin_async_handlers import AsyncConnectionErrorRetr
 from slack_sdk.web.async_client import AsyncWebClient
 from slack_sdk.web.async_slack_response import AsyncSlackResponse
 
-from adapters.slack.faults import FAULTS, UNSURE, code_of, retry_after
+from adapters.common.clock_skew import hear_dates
+from adapters.slack.errors import FAULTS, UNSURE, code_of, retry_after
 from adapters.slack.markup import SITES
-from adapters.web.dates import hear_dates
 from bot.frozen import frozen
 from bot.ports import Clock, Unavailable
 

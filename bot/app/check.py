@@ -9,9 +9,9 @@ from pathlib import Path
 from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 
 from bot.app import plugins
+from bot.i18n import catalog
 from bot.ports import Finding
 from bot.settings import BadSettings, Settings
-from bot.text import catalog
 
 BUILT = datetime(2026, 1, 1, tzinfo=UTC)
 """This version is younger. A clock that shows less is wrong."""

@@ -14,13 +14,13 @@ from fractions import Fraction
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final
 
-from bot.refusals import Refusal, malformed
-from bot.text import Code, Plural, Text, Words, verbatim
+from bot.errors import Refusal, malformed
+from bot.i18n import Code, Plural, Text, Words, verbatim
 
 if TYPE_CHECKING:
     from bot.blocks import Block
-    from bot.record.draw import Pick
-    from commands.poll.counting.elections import Election
+    from bot.models.random_draw import Pick
+    from commands.polls.tally.elections import Election
 
 COMMANDS: Final = {
     "count": "count a ballot file again: BLT, a Debian tally sheet, or our JSON",
@@ -32,7 +32,7 @@ RULES: Final = (
     "irv", "schulze", "debian", "ranked-pairs", "scottish-stv", "meek-stv", "approval", "score",
     "gnso-council", "iso-dis",
 )  # fmt: skip
-"""The names of the rules, for a help that comes at once; `commands.poll.counting.RULES` are the rules."""
+"""The names of the rules, for a help that comes at once; `commands.polls.tally.RULES` are the rules."""
 
 _REFUSED: Final = 2
 _MOST: Final = 10**9
@@ -97,10 +97,10 @@ def run(options: Namespace) -> int:
 
 def _count(options: Namespace) -> str:
     """What to print. Raises `Refusal`."""
-    from commands.poll.counting.ballot_files import read
-    from commands.poll.counting.json_output import as_data
-    from commands.poll.counting.methods import count, rule_named
-    from commands.poll.counting.views import page
+    from commands.polls.tally.ballot_files import read
+    from commands.polls.tally.json_output import as_data
+    from commands.polls.tally.methods import count, rule_named
+    from commands.polls.tally.views import page
 
     rule_named(options.rule)
     election = _with_terms(read(_text(options.file)), options)
@@ -146,7 +146,7 @@ def _option(election: Election, parameter: str, typed: str) -> int:
 
 def _majority(election: Election, typed: str) -> tuple[int, Fraction]:
     """`Option=3:1`, or `Option=3`."""
-    from bot.charter_values import read_ratio
+    from bot.models.charter_values import read_ratio
 
     name, _, ratio = typed.rpartition("=")
     option = _option(election, "majority", name.strip())
@@ -163,7 +163,7 @@ def _majority(election: Election, typed: str) -> tuple[int, Fraction]:
 
 def _draw(options: Namespace) -> str:
     """What to print. Raises `Refusal`."""
-    from bot.record.draw import MOST, bits_needed, draw, key_of, read_pool
+    from bot.models.random_draw import MOST, bits_needed, draw, key_of, read_pool
 
     names = None if options.pool is None else read_pool(_text(options.pool))
     size = options.pool_size if names is None else len(names)
@@ -211,7 +211,7 @@ def _drawn(
 
 def _text(file: str) -> str:
     """Raises `Refusal`."""
-    from commands.poll.counting.ballot_files import LARGEST, decode
+    from commands.polls.tally.ballot_files import LARGEST, decode
 
     try:
         if file == "-":
@@ -237,9 +237,9 @@ def _json(data: dict[str, Any]) -> str:
 def _page(blocks: Sequence[Block]) -> str:
     """The blocks as a page, long lines folded."""
     from bot.app.process import language
-    from bot.boundary import Reader
-    from bot.text.columns import WIDTH, columns, wrapped
-    from bot.text.plain import plain
+    from bot.models.interactions import Reader
+    from bot.rendering.plain_text import plain
+    from bot.rendering.text_width import WIDTH, columns, wrapped
 
     lines = plain(blocks, Reader(language())).split("\n")
     folded = (wrapped(line, WIDTH) if columns(line) > WIDTH else [line] for line in lines)
@@ -248,7 +248,7 @@ def _page(blocks: Sequence[Block]) -> str:
 
 def _plain(words: Words) -> str:
     from bot.app.process import language
-    from bot.boundary import Reader
-    from bot.text.writer import PlainMarkup, write
+    from bot.models.interactions import Reader
+    from bot.rendering.formatter import PlainMarkup, write
 
     return write(words, Reader(language()), PlainMarkup())

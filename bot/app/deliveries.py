@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Final
 
 if TYPE_CHECKING:
     from bot.ports import Outage
-    from storage.notifications import LogEntry
+    from storage.account.delivery_log import LogEntry
 
 DESCRIPTION: Final = "what became of reminders, digests and other notifications, and why"
 STATES: Final = ("held", "queued", "sent", "failed", "dropped")
@@ -73,9 +73,9 @@ def _read_log(url: str, since: datetime) -> tuple[Sequence[LogEntry], Sequence[O
     import asyncio
 
     from bot.ports import Unavailable
-    from storage import notifications
-    from storage.database import Database
-    from storage.store import Store
+    from storage.account import delivery_log
+    from storage.db.database import Database
+    from storage.db.store import Store
 
     database = Database(url)
     if database.path is not None and not database.path.exists():
@@ -83,7 +83,7 @@ def _read_log(url: str, since: datetime) -> tuple[Sequence[LogEntry], Sequence[O
     database.prepare()
     store = Store(database)
     try:
-        return asyncio.run(store.read(lambda tx: (notifications.list_log(tx, since), tx.outages())))
+        return asyncio.run(store.read(lambda tx: (delivery_log.list_log(tx, since), tx.outages())))
     finally:
         store.close()
 
@@ -127,8 +127,8 @@ def _to_json(entry: LogEntry) -> dict[str, str | None]:
 
 
 def _format_table(entries: Sequence[LogEntry]) -> list[str]:
-    from bot.text.delivery import REASONS
-    from bot.text.writer import clean
+    from bot.rendering.delivery_log import REASONS
+    from bot.rendering.formatter import clean
 
     rows: list[tuple[str, ...]] = [_HEADINGS]
     for entry in entries:

@@ -10,8 +10,8 @@ from typing import TYPE_CHECKING, Final
 from bot.frozen import frozen
 
 if TYPE_CHECKING:
-    from bot.calendar_entry import CalendarEntry
-    from bot.people import Group
+    from bot.models.calendar_event import CalendarEntry
+    from bot.models.members import Group
     from storage.session import Session
 
 ABOUT: Final = "a group's calendar as an .ics file: deadlines, turns and due actions"
@@ -43,9 +43,9 @@ def export(url: str, name: str) -> Exported:
     """The calendar of the group. Raises NoGroup, StorageTrouble."""
     import asyncio
 
-    from bot.calendar import write_calendar
-    from storage.database import Database
-    from storage.store import Store
+    from bot.rendering.icalendar import write_calendar
+    from storage.db.database import Database
+    from storage.db.store import Store
 
     database = Database(url)
     if database.path is not None and not database.path.exists():

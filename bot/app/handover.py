@@ -10,14 +10,14 @@ from urllib.parse import unquote, urlsplit
 
 from pydantic import SecretStr
 
-from adapters.web import guides
-from adapters.web.frame import Frame
+from adapters.web.routes import guides
+from adapters.web.views.layout import Frame
 from bot import __version__
-from bot.platforms import HttpResponse
+from bot.engine.platform import HttpResponse
 from bot.ports import Finding
 from bot.settings import Settings
-from storage import health
-from storage.database import Database
+from storage.db import health
+from storage.db.database import Database
 
 _EMPTY_ROW = re.compile(r"<td>([^<]+)</td>\n<td></td>")
 

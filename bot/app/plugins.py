@@ -7,11 +7,11 @@ from functools import cache
 from importlib.metadata import EntryPoint, entry_points
 from typing import TYPE_CHECKING, Any
 
-from bot.platforms import Platform, SettingsError
+from bot.engine.platform import Platform, SettingsError
 
 if TYPE_CHECKING:
-    from bot.feature import Feature
-    from bot.parse.spec import Spec
+    from bot.framework.feature import Feature
+    from bot.framework.signature import Spec
     from bot.ports import Clock
     from bot.settings import Settings
     from storage.session import Session
@@ -31,7 +31,7 @@ def installed(group: str) -> list[EntryPoint]:
 def all_features() -> tuple[Feature[Session], ...]:
     """Ours, then those of other packages. Raises SettingsError if one cannot be loaded, or claims a name that is
     taken."""
-    from bot.feature import Feature, Registry
+    from bot.framework.feature import Feature, Registry
     from commands import FEATURES as OURS
 
     features = OURS

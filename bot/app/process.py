@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 GARBAGE = 10_000
 """Python looks for garbage after so many new objects. With the usual 700 it would take much time, and with many more
 everybody would have to wait for it."""
-DELIVERY_LOGGERS = ("bot.jobs", "storage.notifications")
+DELIVERY_LOGGERS = ("bot.jobs", "storage.account.delivery_log")
 """The loggers whose INFO lines record timers, notifications and messages."""
 
 

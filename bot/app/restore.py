@@ -7,19 +7,23 @@ from functools import partial
 from typing import TYPE_CHECKING
 
 from bot.addresses import ChannelRef
-from bot.app.wiring import build
-from bot.boundary import Door, Nobody, Request
-from bot.feature import Call
+from bot.app.bootstrap import build
+from bot.framework.feature import Call
 from bot.frozen import frozen
-from bot.people import Context
-from commands.record import restoring
-from storage import copies, notifications, outbox, recipients, revocations, tokens
-from storage.copies import last_moment
-from storage.database import Database
-from storage.groups import groups, links, people
+from bot.models.interactions import Door, Nobody, Request
+from bot.models.members import Context
+from commands.general.audit.handlers import after_restore
+from storage.account import delivery_log, linking, revocations
+from storage.db import restore_check
+from storage.db.database import Database
+from storage.db.restore_check import last_moment
+from storage.engine import outbox
+from storage.groups import groups
+from storage.integrations import recipients, tokens
+from storage.members import people
 
 if TYPE_CHECKING:
-    from bot.app.wiring import App
+    from bot.app.bootstrap import App
     from bot.system import AheadClock, VirtualClock
     from storage.session import Session
 
@@ -48,7 +52,7 @@ async def restore(url: str, since: datetime | None, clock: AheadClock | VirtualC
         raise NoCopy(f"There is no database at {path}. Put the backup there first.")
     app = build(url, {}, clock=clock, restores=True)
     try:
-        since = since or copies.lost_since(app.database)
+        since = since or restore_check.lost_since(app.database)
         if since is None:
             raise NoCopy(
                 "This database is no copy, as far as Convenor can see. If it is one, say from when:"
@@ -56,19 +60,19 @@ async def restore(url: str, since: datetime | None, clock: AheadClock | VirtualC
             )
         now = clock.now()  # Before the clock moves: `since` may lie ahead, and new links have to work.
         clock.move_to(max(since, last_moment(app.database) or since))
-        copies.begin(app.database, since)
+        restore_check.begin(app.database, since)
         revoked_tokens = await app.store.write(lambda tx: _revoke_access(tx, now))
         count = await _go_on(app, since)
     finally:
         await app.close()
-    copies.settle(app.database)
+    restore_check.settle(app.database)
     return Restored(since, count, revoked_tokens)
 
 
 def _revoke_access(tx: Session, now: datetime) -> int:
     """End everything that may have been revoked after the backup was made, and return the number of tokens."""
     revocations.revoke_all(tx, now)
-    links.delete_all_codes(tx)
+    linking.delete_all_codes(tx)
     recipients.pause_all(tx)
     return tokens.delete_all(tx)
 
@@ -83,18 +87,18 @@ async def _go_on(app: App, since: datetime) -> int:
     # What was due meanwhile is done, and nobody is told: they were, or they read the one message below.
     await app.scheduler.run_pending()
     await app.store.write(lambda tx: outbox.drop_due(tx, app.clock.now()), long=True)
-    await app.store.write(lambda tx: notifications.drop_unqueued(tx, app.clock.now()), long=True)
+    await app.store.write(lambda tx: delivery_log.drop_unqueued(tx, app.clock.now()), long=True)
     for group_id in every:
         await app.store.write(partial(_tell_group, app, group_id), long=True)
     return len(every)
 
 
 def _restore_group(app: App, group_id: int, since: datetime, tx: Session) -> None:
-    restoring.restore(_call(app, tx, group_id), since)
+    after_restore.restore(_call(app, tx, group_id), since)
 
 
 def _tell_group(app: App, group_id: int, tx: Session) -> None:
-    restoring.tell(_call(app, tx, group_id))
+    after_restore.tell(_call(app, tx, group_id))
 
 
 def _call(app: App, tx: Session, group_id: int) -> Call[Session]:

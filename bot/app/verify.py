@@ -11,7 +11,7 @@ from bot.frozen import frozen
 if TYPE_CHECKING:
     from datetime import datetime
 
-    from bot.record.published import PublishedRecord
+    from bot.models.audit_export import PublishedRecord
 
 ABOUT: Final = "check a record.json from a group's page: has anybody changed it?"
 EXAMPLES: Final = """
@@ -43,22 +43,22 @@ def add_arguments(parser: ArgumentParser) -> None:
 
 def verify(text: str, older: str | None, seen: str | None, now: datetime) -> Verdict:
     """Raises `published.NoRecord` for a file that is none, and Unfit."""
-    from bot.record import published
+    from bot.models import audit_export
 
-    kept = published.read_fingerprint(seen) if seen is not None else None
+    kept = audit_export.read_fingerprint(seen) if seen is not None else None
     if seen is not None and kept is None:
         raise Unfit("--seen needs all 64 signs of a fingerprint, or its link: fewer could be forged.")
     try:
-        record = published.read(text)
-        same = [published.find_seen(record, kept)] if kept is not None else []
-        same += [published.compare(record, published.read(older))] if older is not None else []
-    except published.Changed as changed:
+        record = audit_export.read(text)
+        same = [audit_export.find_seen(record, kept)] if kept is not None else []
+        same += [audit_export.compare(record, audit_export.read(older))] if older is not None else []
+    except audit_export.Changed as changed:
         return Verdict(f"Changed: {changed}.", False)
     return Verdict(_unchanged(record, max(same), now) if same else _alone(record), True)
 
 
 def _unchanged(record: PublishedRecord, count: int, now: datetime) -> str:
-    from bot.text import catalog
+    from bot.i18n import catalog
 
     last = record.last_moment(count)
     since = f" since {catalog.short_day(last, 'en', year=last.year != now.year)}" if last else ""

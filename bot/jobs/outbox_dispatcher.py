@@ -16,9 +16,11 @@ from typing import Final, Generic
 
 from bot.addresses import ChannelRef, MessageRef
 from bot.blocks import Small
-from bot.boundary import View
-from bot.feature import DoubtPolicy, MessageContext, Registry
-from bot.jobs import outages
+from bot.errors import HELD, Fate, GatewayError, Hindrance
+from bot.framework.feature import DoubtPolicy, MessageContext, Registry
+from bot.i18n import Text
+from bot.jobs import outage_summary
+from bot.models.interactions import View
 from bot.ports import (
     MISSED,
     Clock,
@@ -34,8 +36,6 @@ from bot.ports import (
     T,
     Unsearchable,
 )
-from bot.refusals import HELD, Fate, GatewayError, Hindrance
-from bot.text import Text
 
 log = logging.getLogger(__name__)
 
@@ -382,7 +382,7 @@ def render_message(tx: T, registry: Registry[T], message: OutboxMessage, now: da
         (kind and not kind.on_lists) or tx.is_list_paused(message.address, now)
     ):
         return None
-    content = kind.view(context) if kind else outages.listed(context)
+    content = kind.view(context) if kind else outage_summary.listed(context)
     if content is None:
         return None
     if message.posted is None and not content.thread and not (kind and kind.begins):

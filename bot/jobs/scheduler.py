@@ -17,7 +17,7 @@ the command that it runs:
     action follow, request follow       an action item or a liaison request becomes due or overdue
     rota ask, rota start, rota finish   a turn in a rotation is offered, begins or ends
     meeting proceed                     a meeting is announced, begins or ends
-    me tell, me planned, me note        the notification planner (commands/personal/planner.py)
+    me tell, me planned, me note        the notification planner (commands/general/account/handlers/planner.py)
 
 These and the less common kinds are declared with `Right.CLOCK` in each feature's commands.
 
@@ -33,9 +33,9 @@ from datetime import UTC, datetime, timedelta
 from importlib import import_module
 from typing import TYPE_CHECKING, Final, Generic
 
-from bot.engine import Engine
+from bot.engine.dispatcher import Engine
 from bot.jobs.outbox_dispatcher import OutboxDispatcher
-from bot.jobs.timers import run_timer
+from bot.jobs.runner import run_timer
 from bot.ports import Clock, Jobs, Priority, T, Timer, Unavailable
 from bot.system import SystemClock
 

@@ -6,9 +6,9 @@ from __future__ import annotations
 from typing import Final
 
 from bot.addresses import AccountRef, ChannelRef
-from bot.boundary import Nobody, Request
-from bot.text import vocabulary
-from bot.text.catalog import SOURCE
+from bot.i18n import input_words
+from bot.i18n.catalog import SOURCE
+from bot.models.interactions import Nobody, Request
 
 _MOST: Final = 10_000
 
@@ -31,8 +31,8 @@ class TypedLanguages:
 
     def read(self, request: Request) -> None:
         """From now on, this task or thread reads in the languages of this request."""
-        known = self._known.get((request.who, request.where), vocabulary.reading())
-        vocabulary.read_in(*known, SOURCE, *vocabulary.told_by(request.line, *request.given.values()))
+        known = self._known.get((request.who, request.where), input_words.reading())
+        input_words.read_in(*known, SOURCE, *input_words.told_by(request.line, *request.given.values()))
 
     def forget(self) -> None:
         """After a change of a language. That of a group is new for many."""

@@ -7,8 +7,8 @@ from collections.abc import Sequence
 from string import ascii_lowercase
 from typing import Final
 
+from bot.i18n.input_words import pattern
 from bot.parse.tokenizer import split_list
-from bot.text.vocabulary import pattern
 
 _ASCII_PUNCTUATION: Final = str.maketrans("，、،；؛", ",,,;;")
 _BULLETS: Final = "-–—•*·▪◦‣☐"

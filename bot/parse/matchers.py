@@ -9,17 +9,17 @@ import re
 from collections.abc import Sequence
 from typing import Final
 
-from bot.commands import Choice, Moment, Parsed, Record, Syntax
-from bot.moments.checks import SINCE, are_two_rhythms, either, is_date, is_rhythm, is_time
-from bot.moments.lengths import is_duration
-from bot.moments.moves import is_move
-from bot.moments.periods import Period, read_period
+from bot.dates.durations import is_duration
+from bot.dates.predicates import SINCE, are_two_rhythms, either, is_date, is_rhythm, is_time
+from bot.dates.rescheduling import is_move
+from bot.dates.time_ranges import Period, read_period
+from bot.framework.commands import Choice, Moment, Parsed, Record, Syntax
+from bot.framework.signature import Param
+from bot.i18n.input_words import one_of, pattern
 from bot.parse.date_ranges import read_range
 from bot.parse.lists import parse_list
-from bot.parse.spec import Param
 from bot.parse.tokenizer import LETTERED_ID, SEPARATORS, Token, join_tokens
 from bot.parse.values import says_yes
-from bot.text.vocabulary import one_of, pattern
 
 ME: Final = one_of("me myself")
 MAX_VALUE_WORDS: Final = 11

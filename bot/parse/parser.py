@@ -7,23 +7,23 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Any, Final, Generic
 
-from bot.boundary import Door, Request, Suggestion
-from bot.feature import Handler, Registry
+from bot.errors import Fault, Refusal, Why
+from bot.framework import payloads
+from bot.framework.buttons import PICK, PICKED
+from bot.framework.error_replies import unknown_command
+from bot.framework.feature import Handler, Registry
+from bot.framework.permissions import can_see
+from bot.framework.signature import CONTROL_VALUES, INEXACT, SURE, UNBOUND, WINDOW, Spec, spec_of
 from bot.frozen import frozen
-from bot.offers import PICK, PICKED
-from bot.parse import token
+from bot.i18n import Text
+from bot.models.interactions import Door, Request, Suggestion
 from bot.parse.binder import bind
 from bot.parse.command_finder import ROOT, CommandFinder, CommandMatch
-from bot.parse.error_replies import unknown_command
 from bot.parse.languages import TypedLanguages
-from bot.parse.spec import CONTROL_VALUES, INEXACT, SURE, UNBOUND, WINDOW, Spec, spec_of
 from bot.parse.tokenizer import LETTERED_ID, MAX_LINE_LENGTH, UnclosedQuoteError, join_raw, part_of, tokenize
 from bot.parse.usage import make_excess_error, make_unbound_error
 from bot.parse.values import convert, is_undo, visible
 from bot.ports import T
-from bot.refusals import Fault, Refusal, Why
-from bot.rights import can_see
-from bot.text import Text
 
 _MAX_BATCH_SIZE: Final = 20
 """The number of entities that one line may change."""
@@ -170,7 +170,7 @@ def unpack_menu_choice(request: Request) -> Request:
         Refusal: The choice is not a valid button payload.
     """
     try:
-        path, given = token.unpack(request.given.get(PICKED, ""))
+        path, given = payloads.unpack(request.given.get(PICKED, ""))
     except ValueError as error:
         raise unknown_command(PICK) from error
     return replace(request, path=path, given=given)

@@ -9,25 +9,25 @@ from dataclasses import replace
 from datetime import datetime, timedelta
 from typing import Final
 
-from bot.boundary import Reader
-from bot.commands import Moment
-from bot.feature import Call
+from bot.dates import Ambiguous, NoSuchDay, Purpose, Reading, Unreadable, read_moment
+from bot.dates.durations import in_units, is_duration
+from bot.dates.predicates import either, is_date, is_rhythm, lacks_day
+from bot.dates.recurrence import NoRhythm, Rhythm, first, read_rhythm, settled
+from bot.dates.rescheduling import Move
+from bot.dates.rrule import Freq
+from bot.dates.time_ranges import Period, read_period
+from bot.dates.timezones import rules_of
+from bot.errors import Misread, Refusal, in_the_past, malformed, no_such_day
+from bot.framework.commands import Moment
+from bot.framework.feature import Call
 from bot.frozen import frozen
-from bot.moments import Ambiguous, NoSuchDay, Purpose, Reading, Unreadable, read_moment
-from bot.moments.checks import either, is_date, is_rhythm, lacks_day
-from bot.moments.lengths import in_units, is_duration
-from bot.moments.moves import Move
-from bot.moments.periods import Period, read_period
-from bot.moments.rhythm import NoRhythm, Rhythm, first, read_rhythm, settled
-from bot.moments.rules import Freq
-from bot.moments.zones import rules_of
+from bot.i18n import At, Code, Day, Text, Words, alternatives, verbatim
+from bot.i18n.catalog import day_and_month
+from bot.i18n.input_words import pattern
+from bot.models.interactions import Reader
 from bot.parse.matchers import split_times
 from bot.parse.values import BadValue, checked_length
 from bot.ports import T
-from bot.refusals import Misread, Refusal, in_the_past, malformed, no_such_day
-from bot.text import At, Code, Day, Text, Words, alternatives, verbatim
-from bot.text.catalog import day_and_month
-from bot.text.vocabulary import pattern
 
 FARTHEST: Final = timedelta(days=366 * 5)
 MOST_OF_A_YEAR, LATELY = timedelta(days=300), timedelta(days=65)

@@ -9,14 +9,14 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Final
 
-from bot.commands import Syntax
-from bot.moments.checks import BOUNDS, is_date, is_number, is_time, resembles_date_word
-from bot.moments.lengths import span_in
+from bot.dates.durations import span_in
+from bot.dates.predicates import BOUNDS, is_date, is_number, is_time, resembles_date_word
+from bot.framework.commands import Syntax
+from bot.framework.signature import Param, Spec
+from bot.i18n.catalog import folded
+from bot.i18n.input_words import list_sentence_words, one_of
 from bot.parse.matchers import MAX_VALUE_WORDS, match_value
-from bot.parse.spec import Param, Spec
 from bot.parse.tokenizer import Token, is_quoted_text, join_raw, join_tokens, tokenize
-from bot.text.catalog import folded
-from bot.text.vocabulary import list_sentence_words, one_of
 
 _MAX_TEXT_WORDS: Final = 40
 _CONJUNCTIONS: Final = one_of("and or &")

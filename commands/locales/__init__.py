@@ -1,1 +1,1 @@
-"""The catalogues: one folder for each language, read by bot.text.catalog straight from the `.po` files."""
+"""The catalogues: one folder for each language, read by bot.i18n.catalog straight from the `.po` files."""

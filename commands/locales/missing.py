@@ -5,7 +5,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from bot.text.catalog import languages
+from bot.i18n.catalog import languages
 from commands.locales.update import Found, all_texts, read, texts_of, translations_of
 
 SHOWN = 40

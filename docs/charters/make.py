@@ -9,12 +9,12 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from bot.blocks import Block, Facts, Paragraph
-from bot.boundary import Reader
-from bot.charters import Charter
-from bot.text import Words
-from bot.text.writer import PlainMarkup, write
-from commands.charter import views
-from commands.charter.library import presets
+from bot.i18n import Words
+from bot.models.charters import Charter
+from bot.models.interactions import Reader
+from bot.rendering.formatter import PlainMarkup, write
+from commands.governance.charters.lookup import presets
+from commands.governance.charters.views import overview
 
 FOLDER = Path(__file__).parent
 _MARKUP, _READER = PlainMarkup(), Reader()
@@ -23,7 +23,7 @@ _MARKUP, _READER = PlainMarkup(), Reader()
 def page(charter: Charter) -> str:
     """The page of one charter, as Markdown."""
     lines = [f"# {charter.title}", "", f"In Convenor: `/group charter preset:{charter.preset}`", ""]
-    for block in views.all_terms(charter):
+    for block in overview.all_terms(charter):
         lines += _block(block)
     lines += ["[All charters](../guides/charters.md)", ""]
     return "\n".join(lines)

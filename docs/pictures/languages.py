@@ -15,16 +15,16 @@ from tempfile import TemporaryDirectory
 
 from playwright.async_api import async_playwright
 
-from adapters.console.callers import MAIN
-from adapters.web.pages import Pages
-from adapters.web.server import Server
-from bot.app.wiring import App
+from adapters.console.users import MAIN
+from adapters.web.http.server import Server
+from adapters.web.routes.public import Pages
+from bot.app.bootstrap import App
 from docs.pictures.make import staged
 from docs.pictures.web import take
-from tests.adapters.program import free_port
-from tests.adapters.web.site import opened
-from tests.adapters.web.test_door import founded, joins
-from tests.browser import Browser, running
+from tests.adapters.web.test_personal_links import founded, joins
+from tests.support.browser import Browser, running
+from tests.support.program import free_port
+from tests.support.site import opened
 
 WIDTH = 375
 SAID = {

@@ -18,17 +18,17 @@ from enum import StrEnum
 from html import escape, unescape
 from pathlib import Path
 
-from adapters.console.callers import MAIN
 from adapters.console.layout import transcript
 from adapters.console.play import perform
 from adapters.console.script import Says, read_script
-from adapters.console.stage import Stage, Step
-from bot.app.wiring import App, build
-from bot.boundary import View
+from adapters.console.simulation import Stage, Step
+from adapters.console.users import MAIN
+from bot.app.bootstrap import App, build
 from bot.frozen import frozen
+from bot.models.interactions import View
 from bot.ports import Clock, Gateway
+from bot.rendering.text_width import columns
 from bot.system import VirtualClock
-from bot.text.columns import columns
 
 FOLDER = Path(__file__).parent
 START = datetime(2026, 12, 1, 9, 0, tzinfo=UTC)

@@ -12,11 +12,11 @@ from datetime import UTC, datetime
 from html import unescape
 from typing import Any
 
-from adapters.console.callers import MAIN, where
+from adapters.console.users import MAIN, where
 from adapters.slack.markup import JOINER
 from adapters.slack.modals import Origin, form_view
 from adapters.slack.rendering import render
-from bot.boundary import Form
+from bot.models.interactions import Form
 from docs.pictures.make import staged, with_a_card
 from docs.pictures.sheet import SLACK, Sheet, Style, Words, written
 

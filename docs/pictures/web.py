@@ -15,16 +15,16 @@ from tempfile import TemporaryDirectory
 
 from playwright.async_api import async_playwright
 
-from adapters.console.callers import MAIN
-from adapters.web.pages import Pages
-from adapters.web.playground import Playground
-from adapters.web.server import Server
-from bot.app.wiring import App, fresh
+from adapters.console.users import MAIN
+from adapters.web.http.server import Server
+from adapters.web.playground.routes import Playground
+from adapters.web.routes.public import Pages
+from bot.app.bootstrap import App, fresh
 from docs.pictures.make import FOLDER, START, staged
-from tests.adapters.program import free_port
-from tests.adapters.web.site import opened
-from tests.adapters.web.test_door import asked, founded, joins
-from tests.browser import Browser, running
+from tests.adapters.web.test_personal_links import asked, founded, joins
+from tests.support.browser import Browser, running
+from tests.support.program import free_port
+from tests.support.site import opened
 
 _PEOPLE = "Amina, {0} | @Rosine, {0} | @Kwabena, {0} | @Chidinma, {0} | @Sofia, {0}".format("civil society")
 _OTHERS = "Efua, {0} | @Youssef, {0} | @Lin, {0} | @Ama, {0} | @Pavel, {0}".format("government")

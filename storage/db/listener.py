@@ -13,10 +13,10 @@ import threading
 from collections.abc import Callable
 from typing import TYPE_CHECKING, Any
 
-from storage.db.trouble import StorageTrouble
+from storage.db.errors import StorageTrouble
 
 if TYPE_CHECKING:
-    from storage.database import Database
+    from storage.db.database import Database
 
 log = logging.getLogger(__name__)
 

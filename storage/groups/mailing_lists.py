@@ -5,7 +5,7 @@ from datetime import datetime
 import sqlalchemy as sa
 from sqlmodel import Field, col, select
 
-from bot.text import Text
+from bot.i18n import Text
 from storage.db.base import KeptText, Model, moment, personal, table
 from storage.db.session import Session
 from storage.db.upsert import upsert

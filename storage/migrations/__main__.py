@@ -27,9 +27,9 @@ from alembic.operations.ops import (
 )
 from sqlalchemy.dialects.sqlite.base import SQLiteDialect
 
-from storage.database import Database, head_version
 from storage.db.base import ALWAYS
-from storage.migrate import configured, upgrade
+from storage.db.database import Database, head_version
+from storage.db.migrate import configured, upgrade
 
 
 def main(message: str) -> None:

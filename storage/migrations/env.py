@@ -9,7 +9,7 @@ from alembic.autogenerate.api import AutogenContext
 from sqlmodel import AutoString, UTCDateTime
 
 from storage.db.base import Strings, UtcDateTime
-from storage.tables import metadata, share_conditions
+from storage.db.registry import metadata, share_conditions
 
 
 def written(kind: str, item: Any, _context: AutogenContext) -> str | Literal[False]:

@@ -10,20 +10,21 @@ import sqlalchemy as sa
 from sqlmodel import col, select
 
 from bot.frozen import frozen
-from bot.people import Invitation, Role
+from bot.models.members import Invitation, Role
+from storage import elections
+from storage.account.delegations import HAS_OWN_ACCOUNT
 from storage.db.session import Session
-from storage.delegations import HAS_OWN_ACCOUNT
-from storage.groups import marks
-from storage.groups.alternates import ALTERNATE
+from storage.elections import Stage
 from storage.groups.tables import GROUP, PRESENT, SEAT, STAKEHOLDER
-from storage.groups.voter_history import RECORD_PERIOD, VOTER_HISTORY, has_vote
-from storage.polls import elections, rolls
-from storage.polls.elections import Stage
+from storage.members import role_mappings
+from storage.members.alternates import ALTERNATE
+from storage.members.voter_history import RECORD_PERIOD, VOTER_HISTORY, has_vote
+from storage.polls import voter_rolls
 from storage.polls.polls import PollBase, PollRow
 from storage.polls.purpose import Purpose
-from storage.polls.rolls import RollRow
 from storage.polls.states import OffReason, State
 from storage.polls.ties import TIE, UNBROKEN
+from storage.polls.voter_rolls import RollRow
 
 RECALL: Final = "recall"
 """The purpose of a poll that replaces an office holder or adds a coordinator."""
@@ -156,7 +157,7 @@ def _list_voters(
             SEAT.c.region,
             sa.func.coalesce(STAKEHOLDER.c.name, ""),
             on_record_date(VOTER_HISTORY.c.affiliation, then.c.affiliation),
-            ~(has_alternate & rolls.is_away(SEAT.c.id, opens, closes)),
+            ~(has_alternate & voter_rolls.is_away(SEAT.c.id, opens, closes)),
             SEAT.c.gone_at.is_not(None) & ~SEAT.c.lost_role,
             PRESENT & has_vote(SEAT),
             sa.case((SEAT.c.invitation != Invitation.NONE.value, SEAT.c.held_since)),
@@ -192,7 +193,7 @@ def make_roll(session: Session, group_id: int, opens: datetime, closes: datetime
         voters = _list_voters(session, group_id, record_date, opens, closes)
         if len(voters) > 1:
             return Roll(voters, Counter())
-    return Roll(_list_voters(session, group_id, opens, opens, closes), marks.unmet(session, group_id))
+    return Roll(_list_voters(session, group_id, opens, opens, closes), role_mappings.unmet(session, group_id))
 
 
 def freeze_roll(session: Session, poll_id: int, roll: Roll) -> None:

@@ -17,16 +17,16 @@ from hashlib import sha256
 import sqlalchemy as sa
 from sqlmodel import Field, col, select
 
-from bot.auth import AuthLevel
-from bot.refusals import Refusal, Why
-from bot.text import Text
+from bot.errors import Refusal, Why
+from bot.i18n import Text
+from bot.models.auth import AuthLevel
 from storage.db.base import KeptText, Model, table
 from storage.db.session import Session
 from storage.db.upsert import insert_or_ignore, upsert
 from storage.polls.ballots import TURNED_OUT, TURNOUT, TurnoutRow
 from storage.polls.polls import PollRow
-from storage.polls.rolls import ROLL
 from storage.polls.states import State, Visibility
+from storage.polls.voter_rolls import ROLL
 
 
 class PollSecretRow(Model, table=True):

@@ -14,10 +14,10 @@ from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from typing import TYPE_CHECKING, Any
 
-from storage.database import PRIVATE
+from storage.db.database import PRIVATE
 
 if TYPE_CHECKING:
-    from storage.database import Database
+    from storage.db.database import Database
 
 KEYS = ".keys"
 """The suffix of the file."""

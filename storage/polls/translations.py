@@ -15,7 +15,7 @@ import sqlalchemy as sa
 from pydantic import SkipValidation
 from sqlalchemy.types import TypeDecorator
 
-from bot.text.translated import Translated
+from bot.i18n.translated import Translated
 
 
 class Said(TypedDict):

@@ -29,13 +29,14 @@ from bot.blocks import (
     Style,
     Table,
 )
-from bot.boundary import Reader, View
 from bot.frozen import frozen
-from bot.text import At, Bold, Day, Due, Link, Text, When, verbatim
-from bot.text.plain import plain
+from bot.i18n import At, Bold, Day, Due, Link, Text, When, verbatim
+from bot.models.interactions import Reader, View
+from bot.rendering.plain_text import plain
 from tests.adapters.discord import contract
-from tests.adapters.discord.fits import body_of
-from tests.adapters.slack import fits, published
+from tests.adapters.discord.limit_checks import body_of
+from tests.adapters.slack import contract as published
+from tests.adapters.slack import limit_checks
 
 NOW = datetime(2026, 12, 1, 9, 0, tzinfo=UTC)
 CLOSES = datetime(2026, 12, 8, 12, 0, tzinfo=UTC)
@@ -220,7 +221,7 @@ def test_on_slack(shown: Shown) -> None:
     rendered = render(shown.blocks, READER)
     assert "\n".join(map(slack, rendered.blocks)) == shown.slack
     for block in rendered.blocks:
-        fits.check_block(block)
+        limit_checks.check_block(block)
     if published.FOLDER.is_dir():
         assert published.message_faults(rendered.blocks) == []
 

@@ -9,24 +9,24 @@ from typing import Any
 
 import pytest
 
-from bot.app.wiring import App
-from bot.boundary import Answer, Door, Form, parameters
-from bot.commands import Record
+from bot.app.bootstrap import App
+from bot.framework.buttons import EDIT
+from bot.framework.commands import Record
+from bot.framework.payloads import pack
 from bot.frozen import frozen
-from bot.offers import EDIT
+from bot.models.interactions import Answer, Door, Form, parameters
 from bot.parse.parser import PreparedCommand
-from bot.parse.token import pack
 from storage.groups import groups
 from storage.session import Session
 from tests.adapters.discord.conftest import town as town  # noqa: PLC0414 - a fixture
-from tests.adapters.discord.people import Heard, Somebody, buttons
+from tests.adapters.discord.harness import Town
 from tests.adapters.discord.test_roles import ids
-from tests.adapters.discord.town import Town
+from tests.adapters.discord.users import Heard, Somebody, buttons
 from tests.adapters.slack.conftest import rig as rig  # noqa: PLC0414 - a fixture
 from tests.adapters.slack.conftest import slack as slack  # noqa: PLC0414 - a fixture
-from tests.adapters.slack.loopback import Json, Message
-from tests.adapters.slack.people import CHANNEL, Member, member, picked_date, user_group
-from tests.adapters.slack.rig import Rig
+from tests.adapters.slack.fake_server import Json, Message
+from tests.adapters.slack.harness import Rig
+from tests.adapters.slack.users import CHANNEL, Member, member, picked_date, user_group
 
 
 @frozen

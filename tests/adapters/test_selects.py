@@ -11,13 +11,13 @@ import pytest
 from adapters.discord.rendering import rendered
 from adapters.slack.rendering import render
 from bot.blocks import Block, Button, Buttons, More, Option, Paragraph, Select, told_apart
-from bot.boundary import Reader
-from bot.commands import Command, Scope
-from bot.offers import without_refused_buttons
-from bot.parse.token import MOST, TokenTooLong, pack, unpack, unpack_pick
-from bot.text import Code, Text, Words, verbatim
-from bot.text.plain import plain, pressable
-from tests.adapters.discord.fits import components_of
+from bot.framework.buttons import without_refused_buttons
+from bot.framework.commands import Command, Scope
+from bot.framework.payloads import MOST, TokenTooLong, pack, unpack, unpack_pick
+from bot.i18n import Code, Text, Words, verbatim
+from bot.models.interactions import Reader
+from bot.rendering.plain_text import plain, pressable
+from tests.adapters.discord.limit_checks import components_of
 
 ENGLISH = Reader("en", "UTC")
 TARGET = (("group", "7"), ("poll", "k" * 22))

@@ -1,5 +1,5 @@
 """What one stranger, or one member, may try so that others cannot vote. Each attack is a few requests that are sent
-over and over, on many connections at once. tests/bench/border.py runs them, and measures the votes of others."""
+over and over, on many connections at once. tests/bench/abuse.py runs them, and measures the votes of others."""
 
 from __future__ import annotations
 
@@ -125,9 +125,7 @@ def member_types(*lines: str) -> Requests:
     """In Slack."""
 
     def made(target: Target) -> Iterator[bytes]:
-        from tests.adapters.slack.people import (
-            signed,  # It brings all of Convenor: other attackers need none.
-        )
+        from tests.adapters.slack.users import signed
 
         for line in cycle(lines):
             body = urlencode({

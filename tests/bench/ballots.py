@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from itertools import count, islice
 from pathlib import Path
 
-from tests.bench.hall import Hall, folder, voter
+from tests.bench.group_builder import Hall, folder, voter
 from tests.bench.measure import ROUNDS, Measure, Pace, rates
 
 VOTERS = 500

@@ -8,9 +8,9 @@ import time
 from collections.abc import Iterator
 from statistics import median
 
-from bot.boundary import Reply
-from bot.text.plain import plain_reply
-from tests.bench.hall import CREATOR, Hall, folder, voter
+from bot.models.interactions import Reply
+from bot.rendering.plain_text import plain_reply
+from tests.bench.group_builder import CREATOR, Hall, folder, voter
 from tests.bench.measure import Measure, Times, seconds
 
 SIZES = (100, 10_000, 100_000)

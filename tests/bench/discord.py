@@ -16,11 +16,11 @@ from statistics import median, quantiles
 from typing import Any
 
 from tests.adapters.discord import payloads
-from tests.adapters.discord.double import Discord
-from tests.adapters.loaded import Started
-from tests.adapters.program import environment, free_port, started
-from tests.bench.hall import folder
+from tests.adapters.discord.fake_server import Discord
+from tests.bench.group_builder import folder
 from tests.bench.measure import Measure, Pace, rates
+from tests.support.fork_server import Started
+from tests.support.program import environment, free_port, started
 
 ROUNDS, CALLS, WARM = 5, 2000, 500
 """A call takes a fraction of a millisecond: with fewer of them the machine's moods would be measured."""

@@ -8,10 +8,10 @@ from collections.abc import Iterator
 from types import SimpleNamespace
 from typing import Any
 
-from adapters.console.stage import account, where
-from bot.boundary import Door, Request
-from bot.engine import Engine
-from bot.feature import Registry
+from adapters.console.simulation import account, where
+from bot.engine.dispatcher import Engine
+from bot.framework.feature import Registry
+from bot.models.interactions import Door, Request
 from bot.system import SystemClock, new_key
 from commands import FEATURES
 from tests.bench.measure import ROUNDS, Measure, Pace, rates

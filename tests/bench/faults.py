@@ -24,17 +24,17 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any
 
-from bot.boundary import Reply
+from bot.models.interactions import Reply
 from bot.system import SystemClock, VirtualClock, new_key
-from storage import outbox, record
-from tests import postgres
+from storage import audit
+from storage.engine import outbox
 from tests.bench import outages, restores
 from tests.bench.measure import NOTHING, Tally
-from tests.engine import tea
-from tests.engine.gateway import Faulty
 from tests.storage.crash import GROUP, LONGEST, SHORTEST, request, survived
-from tests.storage.wire import Wire
-from tests.world import START
+from tests.storage.tcp_proxy import Wire
+from tests.support import postgres, sample_feature
+from tests.support.flaky_gateway import Faulty
+from tests.support.harness import START
 
 KILLS, RESTORES, LEAPS = 100, 40, 50
 LENGTHS = {
@@ -72,7 +72,7 @@ async def away(length: timedelta, times: int) -> Tally:
 async def commits(url: str, times: int) -> Tally:
     """PostgreSQL does what a COMMIT says, and the connection is cut before it can answer."""
     with TemporaryDirectory(prefix="wire") as folder, Wire(url, Path(folder)) as wire:
-        room = tea.build(wire.url, {}, VirtualClock(START))
+        room = sample_feature.build(wire.url, {}, VirtualClock(START))
         await room.engine.handle(request("/tea house Ceylon", "house"))
         asked = [f"cut {number}" for number in range(times)]
         accepted = []
@@ -84,7 +84,7 @@ async def commits(url: str, times: int) -> Tally:
 
 async def disk(folder: Path, times: int) -> Tally:
     """No file can grow any more. Some are told so, nothing is thrown away, and all goes on when there is room."""
-    room = tea.build(f"sqlite:///{folder / 'tea.db'}", {}, VirtualClock(START))
+    room = sample_feature.build(f"sqlite:///{folder / 'tea.db'}", {}, VirtualClock(START))
     await room.engine.handle(request("/tea house Ceylon", "house"))
     accepted = []
     for time in range(times):
@@ -113,7 +113,7 @@ def full(folder: Path) -> Iterator[None]:
         resource.setrlimit(resource.RLIMIT_FSIZE, (most, most))
 
 
-async def _cups(room: tea.TeaRoom, keys: list[str]) -> list[str]:
+async def _cups(room: sample_feature.TeaRoom, keys: list[str]) -> list[str]:
     """Which of these requests were accepted."""
     answers = await asyncio.gather(*(room.engine.handle(request("/tea cup", key)) for key in keys))
     return [
@@ -123,12 +123,12 @@ async def _cups(room: tea.TeaRoom, keys: list[str]) -> list[str]:
     ]
 
 
-async def _drunk(room: tea.TeaRoom, accepted: list[str]) -> Tally:
+async def _drunk(room: sample_feature.TeaRoom, accepted: list[str]) -> Tally:
     """Every accepted cup is there once. What was refused may have been done, and then the person was told so."""
-    entries = await room.store.read(lambda tx: list(record.entries(tx, GROUP)))
+    entries = await room.store.read(lambda tx: list(audit.entries(tx, GROUP)))
     cups = Counter(entry.subject for entry in entries if entry.kind == "tea.cup")
     again = await _cups(room, accepted)
-    after = await room.store.read(lambda tx: tea.cups(tx, GROUP))
+    after = await room.store.read(lambda tx: sample_feature.cups(tx, GROUP))
     await room.close()
     repeated = sum(times - 1 for times in cups.values()) + after - len(cups)
     return Tally(len(accepted), max(len(accepted) - len(cups), 0) + len(accepted) - len(again), repeated)
@@ -139,7 +139,7 @@ async def clock(url: str, times: int) -> Tally:
     done before its time, nor be left out."""
     shown, running = START.timestamp(), 0.0
     gateway = Faulty()
-    room = tea.build(url, {"console": gateway}, SystemClock(lambda: shown, lambda: running))
+    room = sample_feature.build(url, {"console": gateway}, SystemClock(lambda: shown, lambda: running))
     await room.engine.handle(request("/tea house Ceylon", "house"))
     dues: dict[str, float] = {}
     early: set[str] = set()
@@ -167,8 +167,8 @@ async def clock(url: str, times: int) -> Tally:
     return Tally(len(dues), len(early) + len(dues.keys() - done.keys()), repeated)
 
 
-async def _whistled(room: tea.TeaRoom) -> list[str]:
-    entries = await room.store.read(lambda tx: list(record.entries(tx, GROUP)))
+async def _whistled(room: sample_feature.TeaRoom) -> list[str]:
+    entries = await room.store.read(lambda tx: list(audit.entries(tx, GROUP)))
     return [entry.subject for entry in entries if entry.kind == "tea.whistle"]
 
 

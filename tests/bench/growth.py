@@ -8,10 +8,10 @@ from collections.abc import Iterator
 from datetime import timedelta
 
 from adapters.console.gateway import PLATFORM, Recorder
-from bot.app.wiring import build
-from tests import growth
-from tests.bench.hall import CREATOR, Hall, folder, voter
+from bot.app.bootstrap import build
+from tests.bench.group_builder import CREATOR, Hall, folder, voter
 from tests.bench.measure import Measure, Times, at_most, seconds, worked
+from tests.support import growth
 
 MOST_GROWTH = 1.2
 """How many times as many steps of SQLite 1,000 groups may take as 10."""

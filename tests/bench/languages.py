@@ -8,12 +8,12 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any
 
-from adapters.console.stage import account, where
-from bot.boundary import Door, Request
-from bot.engine import Engine
-from bot.feature import Registry
+from adapters.console.simulation import account, where
+from bot.engine.dispatcher import Engine
+from bot.framework.feature import Registry
+from bot.i18n import catalog, input_words
+from bot.models.interactions import Door, Request
 from bot.system import SystemClock, new_key
-from bot.text import catalog, vocabulary
 from commands import FEATURES
 from tests.bench.measure import ROUNDS, Measure, Pace, rates, timed
 
@@ -50,6 +50,6 @@ def run() -> Iterator[Measure]:
 def _open(folder: Path) -> None:
     """As after a start, with the languages of this folder, and a person who speaks English."""
     catalog.FOLDER = folder
-    for cached in (vocabulary.known, vocabulary._known_of, vocabulary._telling, vocabulary.vocabulary):
+    for cached in (input_words.known, input_words._known_of, input_words._telling, input_words.vocabulary):
         cached.cache_clear()
-    vocabulary.read_in(_USED)
+    input_words.read_in(_USED)

@@ -10,20 +10,20 @@ from functools import partial
 from pathlib import Path
 
 from adapters.console.gateway import PLATFORM, Recorder
-from adapters.console.stage import account
+from adapters.console.simulation import account
 from bot.addresses import ChannelRef, MessageRef
-from bot.app.wiring import build
-from bot.boundary import View
+from bot.app.bootstrap import build
 from bot.jobs.outbox_dispatcher import BATCH_SIZE
+from bot.models.interactions import View
 from bot.ports import Priority
-from commands.poll.values import CARD, RESULT
-from storage import outbox
+from commands.polls.models import CARD, RESULT
+from storage.engine import outbox
 from storage.polls import polls
 from storage.session import Session
-from tests.bench.hall import CREATOR, Hall, folder, voter
+from tests.bench.group_builder import CREATOR, Hall, folder, voter
 from tests.bench.measure import Measure, at_most
-from tests.growth import counted
-from tests.world import PATIENCE, START
+from tests.support.growth import counted
+from tests.support.harness import PATIENCE, START
 
 FEW, MANY = 100, 100_000
 REQUESTS_PER_SECOND = 50

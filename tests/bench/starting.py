@@ -12,7 +12,7 @@ from pathlib import Path
 from resource import RUSAGE_CHILDREN, getrusage
 from statistics import median
 
-from tests.bench.hall import folder
+from tests.bench.group_builder import folder
 from tests.bench.measure import ROUNDS, Measure, Times, seconds, worked
 
 ROOT = Path(__file__).parents[2]

@@ -10,10 +10,10 @@ from pathlib import Path
 
 import pytest
 
-from tests.adapters.program import ROOT
 from tests.bench import __main__ as bench
-from tests.bench import border, faults, vote
+from tests.bench import abuse, faults, vote
 from tests.bench.measure import Measure
+from tests.support.program import ROOT
 
 pytestmark = pytest.mark.slow
 
@@ -22,7 +22,7 @@ SMALL: dict[str, dict[str, object]] = {
     "tests.bench.languages": {"ROUNDS": 1, "CALLS": 5},
     "tests.bench.ballots": {"ROUNDS": 1, "VOTERS": 5, "BALLOTS": 10},
     "tests.bench.vote": {"VOTERS": 5, "WARM": 3},
-    "tests.growth": {"FEW": 2, "MANY": 3},
+    "tests.support.growth": {"FEW": 2, "MANY": 3},
     "tests.bench.growth": {"MEMBERS": 5, "READERS": 5},
     "tests.bench.closing": {"SIZES": (20,), "SHOWS": 1, "PEOPLE": 6, "PARTS": 4},
     "tests.bench.digests": {"ROUNDS": 1, "MEMBERS": 5, "CLOSED": 3, "OPEN": 2, "VOTED": 1, "ACTIONS": 4},
@@ -36,7 +36,7 @@ SMALL: dict[str, dict[str, object]] = {
     "tests.bench.slack": {"ROUNDS": 1, "CALLS": 8, "AT_ONCE": 2},
     "tests.bench.discord": {"ROUNDS": 1, "CALLS": 4, "WARM": 2},
     "tests.bench.web": {"ROUNDS": 1, "READS": 2, "READERS": 2},
-    "tests.bench.border": {"MEMBERS": 3, "POLLS": 2, "ACTIONS": 2, "MAILS": 2, "SECONDS": 0.1},
+    "tests.bench.abuse": {"MEMBERS": 3, "POLLS": 2, "ACTIONS": 2, "MAILS": 2, "SECONDS": 0.1},
     "tests.bench.faults": {"LEAPS": 2},
 }
 OF_PROCESSES = {"starting", "slack", "discord"}
@@ -98,7 +98,7 @@ def test_the_steps_of_a_vote(capsys: pytest.CaptureFixture[str]) -> None:
 
 @on_linux
 def test_votes_during_an_attack(capsys: pytest.CaptureFixture[str]) -> None:
-    border.main(["silent"])
+    abuse.main(["silent"])
     assert re.search(r"^silent +\d+", capsys.readouterr().out, re.MULTILINE)
 
 

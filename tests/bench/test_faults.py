@@ -7,22 +7,22 @@ from pathlib import Path
 
 import pytest
 
-from bot.app import wiring
-from bot.boundary import Reply
+from bot.app import bootstrap
+from bot.models.interactions import Reply
+from bot.rendering.plain_text import plain_reply
 from bot.system import VirtualClock
-from bot.text.plain import plain_reply
 from tests.bench import faults, outages, restores
 from tests.bench.measure import Tally
-from tests.engine import tea
-from tests.same_thread import SameThreadStore
 from tests.storage.crash import request
-from tests.world import START
+from tests.support import sample_feature
+from tests.support.harness import START
+from tests.support.inline_store import SameThreadStore
 
 
 @pytest.fixture
 def without_threads(monkeypatch: pytest.MonkeyPatch) -> None:
     """For faults that come between transactions, as in a story."""
-    monkeypatch.setattr(wiring, "Store", SameThreadStore)
+    monkeypatch.setattr(bootstrap, "Store", SameThreadStore)
 
 
 @pytest.mark.usefixtures("without_threads")
@@ -47,7 +47,7 @@ async def test_the_disk_is_full(tmp_path: Path) -> None:
 
 @pytest.mark.logs_errors("store_unavailable")
 async def test_people_read_why_nothing_is_saved(tmp_path: Path) -> None:
-    room = tea.build(f"sqlite:///{tmp_path / 'tea.db'}", {}, VirtualClock(START))
+    room = sample_feature.build(f"sqlite:///{tmp_path / 'tea.db'}", {}, VirtualClock(START))
     await room.engine.handle(request("/tea house Ceylon", "house"))
     with faults.full(tmp_path):
         number, refused = 0, Reply(())

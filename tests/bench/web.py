@@ -11,12 +11,12 @@ from tempfile import TemporaryDirectory
 
 from aiohttp import ClientSession, web
 
-from adapters.web.pages import Pages
-from adapters.web.server import Server
-from tests.adapters.program import free_port
-from tests.adapters.web.harmattan import tell
+from adapters.web.http.server import Server
+from adapters.web.routes.public import Pages
 from tests.bench.measure import ROUNDS, Measure, rate
-from tests.world import World
+from tests.support.harness import World
+from tests.support.program import free_port
+from tests.support.scenarios.public_group import tell
 
 PAGE = "/harmattan/D-1"
 READS, READERS = 200, 32

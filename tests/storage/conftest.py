@@ -9,13 +9,13 @@ import pytest
 
 from bot.addresses import ChannelRef
 from bot.system import new_key
-from storage.database import Database
-from storage.db.numbers import next_number
+from storage.db.database import Database
+from storage.db.short_ids import next_number
+from storage.db.store import Store
 from storage.groups import groups
 from storage.session import Session
-from storage.store import Store
-from tests.engine import tea
-from tests.world import START
+from tests.support import sample_feature
+from tests.support.harness import START
 
 
 @dataclass(slots=True)
@@ -60,9 +60,9 @@ async def make_group(store: Store, channel: str = "main") -> int:
 
 def count(tx: Session, group: int) -> int:
     """Something to write: the next number."""
-    return next_number(tx, group, tea.CUP)
+    return next_number(tx, group, sample_feature.CUP)
 
 
 async def counted(store: Store, group: int) -> int:
     """How often `count` was committed."""
-    return await store.read(lambda tx: tea.cups(tx, group))
+    return await store.read(lambda tx: sample_feature.cups(tx, group))

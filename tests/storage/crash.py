@@ -22,17 +22,18 @@ from multiprocessing.process import BaseProcess
 from pathlib import Path
 
 from bot.addresses import AccountRef, ChannelRef, MessageRef
-from bot.boundary import Door, PlatformFacts, Reply, Request, View
 from bot.jobs import scheduler
-from bot.record import chain
+from bot.models import audit_chain
+from bot.models.interactions import Door, PlatformFacts, Reply, Request, View
+from bot.rendering.plain_text import plain, plain_reply
 from bot.system import SystemClock, VirtualClock
-from bot.text.plain import plain, plain_reply
-from storage import outbox, record
+from storage import audit
+from storage.engine import outbox
 from storage.session import Session
 from tests.bench.measure import Tally
-from tests.engine import tea
 from tests.storage.forks import forked
-from tests.world import PATIENCE
+from tests.support import sample_feature
+from tests.support.harness import PATIENCE
 
 AT_ONCE = 24
 """Requests in flight. Each is of another person: those of one person take turns."""
@@ -87,7 +88,7 @@ def lines(path: Path) -> list[list[str]]:
 
 def request(line: str, key: str, name: str = "ana") -> Request:
     who = AccountRef("console", "local", name)
-    return Request(key, who, tea.channel(), Door.LINE, line=line, known=PlatformFacts(name=name))
+    return Request(key, who, sample_feature.channel(), Door.LINE, line=line, known=PlatformFacts(name=name))
 
 
 def take_cup(key: str) -> Request:
@@ -99,7 +100,7 @@ async def live(url: str, folder: Path, life: int) -> None:
     """Takes cups for ever, and promises that a kettle will whistle for each third of them."""
     scheduler.START_DELAY_SECONDS = 0.0  # Else most lives would be over before their scheduler starts.
     clock = SystemClock()
-    room = tea.build(url, {"console": Wall(folder / "posted")}, clock)
+    room = sample_feature.build(url, {"console": Wall(folder / "posted")}, clock)
     await room.start()
     room.store.on_promise = room.scheduler.wake
     await room.scheduler.start()
@@ -163,7 +164,7 @@ async def survived(url: str, folder: Path, pauses: Sequence[float], instances: i
     wall = Wall(folder / "posted")
     # All that the lives do is done here once. Else each of them would load modules and compile statements.
     import_module("apscheduler.schedulers.asyncio")
-    room = tea.build(url, {"console": wall}, SystemClock())
+    room = sample_feature.build(url, {"console": wall}, SystemClock())
     await room.start()
     for line in ("/tea house Ceylon", "/tea cup"):
         await room.engine.handle(request(line, line))
@@ -176,7 +177,7 @@ async def survived(url: str, folder: Path, pauses: Sequence[float], instances: i
     await kill_again_and_again(url, folder, instances, pauses)
     assert lines(folder / "trouble") == []
     clock = VirtualClock(SystemClock().now() + 2 * outbox.LEASE)
-    room = tea.build(url, {"console": wall}, clock)
+    room = sample_feature.build(url, {"console": wall}, clock)
     try:
         await room.start()
         await room.scheduler.run_pending()
@@ -187,15 +188,15 @@ async def survived(url: str, folder: Path, pauses: Sequence[float], instances: i
         await room.close()
 
 
-async def _tally(room: tea.TeaRoom, folder: Path) -> Tally:
+async def _tally(room: sample_feature.TeaRoom, folder: Path) -> Tally:
     accepted = lines(folder / "accepted")
     cups = {
         key: text.removeprefix("Here is ").removesuffix(".") for kind, key, text in accepted if kind == "cup"
     }
     kettles = {f"C-{cup.rpartition('x')[2]}" for kind, cup, _ in accepted if kind == "kettle"}
-    entries = await room.store.read(lambda tx: list(record.entries(tx, GROUP)))
-    whole = chain.verify((entry.body, entry.hash) for entry in entries)
-    assert whole == chain.Intact(len(entries), entries[-1].hash)
+    entries = await room.store.read(lambda tx: list(audit.entries(tx, GROUP)))
+    whole = audit_chain.verify((entry.body, entry.hash) for entry in entries)
+    assert whole == audit_chain.Intact(len(entries), entries[-1].hash)
     recorded = Counter(entry.subject for entry in entries if entry.kind == "tea.cup")
     whistled = Counter(entry.subject for entry in entries if entry.kind == "tea.whistle")
     posted = lines(folder / "posted")
@@ -207,7 +208,7 @@ async def _tally(room: tea.TeaRoom, folder: Path) -> Tally:
         again = await room.engine.handle(take_cup(key))
         assert isinstance(again, Reply)
         assert text in plain_reply(again, again.reader, buttons=False)
-    assert await room.store.read(lambda tx: tea.cups(tx, GROUP)) == len(recorded)
+    assert await room.store.read(lambda tx: sample_feature.cups(tx, GROUP)) == len(recorded)
     twice = [recorded, whistled, said, Counter(mark for mark, _ in posted), Counter(cups.values())]
     if room.database.sqlite:
         connection = room.database.connect(writes=False)

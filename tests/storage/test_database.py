@@ -9,12 +9,12 @@ from pathlib import Path
 import pytest
 import sqlalchemy as sa
 
-from storage.database import Database, head_version
-from storage.db.trouble import Kind, StorageTrouble
+from storage.db.database import Database, head_version
+from storage.db.errors import Kind, StorageTrouble
+from storage.db.store import Store
 from storage.groups.tables import PERSON, PersonRow
 from storage.session import Session
-from storage.store import Store
-from tests.world import START
+from tests.support.harness import START
 
 _FORGET = sa.delete(PERSON).where(PERSON.c.id == sa.bindparam("which", type_=sa.Integer))
 _CREATED = sa.select(PERSON.c.created_at).order_by(PERSON.c.id)

@@ -13,14 +13,14 @@ from pathlib import Path
 import pytest
 import sqlalchemy as sa
 
-from adapters.console.stage import MAIN, account, where
-from bot.app.wiring import build
-from bot.boundary import Door, PlatformFacts, Reply, Request
+from adapters.console.simulation import MAIN, account, where
+from bot.app.bootstrap import build
+from bot.models.interactions import Door, PlatformFacts, Reply, Request
 from bot.system import VirtualClock
-from storage.tables import metadata
+from storage.db.registry import metadata
+from tests.commands.general.account.test_privacy import SAID, lived, traces
 from tests.storage.forks import forked
-from tests.stories.test_privacy import SAID, lived, traces
-from tests.world import START, World
+from tests.support.harness import START, World
 
 STRIDE = 9
 """Writes between two deaths."""

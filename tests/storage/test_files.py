@@ -12,15 +12,15 @@ from pathlib import Path
 import psycopg
 import pytest
 
-from storage.backup import copy
-from storage.database import Database
-from storage.db.trouble import Kind, StorageTrouble
+from storage.db.backup import copy
+from storage.db.database import Database
+from storage.db.errors import Kind, StorageTrouble
+from storage.db.store import Connection, Store
 from storage.polls import polls, secret_ballots, secret_keys
 from storage.session import Session
-from storage.store import Connection, Store
 from tests.storage.conftest import count, make_group
-from tests.stories.assembly import CIVIL, seated
-from tests.world import START, World
+from tests.support.harness import START, World
+from tests.support.scenarios.poll_group import CIVIL, seated
 
 
 def contents(url: str) -> bytes:

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from tests.bench.outbox import count_steps
-from tests.growth import measure, measure_age
+from tests.support.growth import measure, measure_age
 
 MOST = 1.2
 

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
+from storage.account.merging import FORGOTTEN
+from storage.db.registry import metadata
 from storage.groups.tables import ACCOUNT, SEAT
-from storage.person.merge_people import FORGOTTEN
-from storage.tables import metadata
 
 
 def test_every_table_that_names_a_person_is_decided_on() -> None:
@@ -14,5 +14,5 @@ def test_every_table_that_names_a_person_is_decided_on() -> None:
         if any(key.column.table.name == "person" for key in table.foreign_keys)
     }
     assert named == {table.name for table in (ACCOUNT, SEAT, *FORGOTTEN)}, (
-        "say in storage/person/merge_people.py what becomes of its rows when two persons become one"
+        "say in storage/account/merging.py what becomes of its rows when two persons become one"
     )

@@ -4,16 +4,17 @@ from __future__ import annotations
 
 import sqlalchemy as sa
 
-from bot.people import Role
-from storage import digests, recipients
-from storage.groups import people, seats
+from bot.models.members import Role
+from storage.account import merging, retention
+from storage.account.erasure import erase
+from storage.account.retention import Forgetting
+from storage.digests import schedules
 from storage.groups.tables import SEAT, PersonRow
-from storage.person import forgetting, merge_people
-from storage.person.erasure import erase
-from storage.person.forgetting import Forgetting
-from storage.recipients import RecipientKind
+from storage.integrations import recipients
+from storage.integrations.recipients import RecipientKind
+from storage.members import memberships, people
 from storage.session import Session
-from tests.world import START, World
+from tests.support.harness import START, World
 
 BEN = 2
 """The id of the second person and of their membership, and their participant number."""
@@ -26,21 +27,21 @@ async def found_group(world: World) -> None:
 
 
 def start_countdown(tx: Session) -> Forgetting:
-    forgetting.keep(tx, Forgetting(person_id=BEN, at=START, counted_at=START))
-    (countdown,) = forgetting.under_way(tx)
+    retention.keep(tx, Forgetting(person_id=BEN, at=START, counted_at=START))
+    (countdown,) = retention.under_way(tx)
     return countdown
 
 
 async def test_erasure_updates_loaded_rows(world: World) -> None:
     def check(tx: Session) -> None:
-        seat, person, countdown = seats.get_row(tx, BEN), people.get_row(tx, BEN), start_countdown(tx)
+        seat, person, countdown = memberships.get_row(tx, BEN), people.get_row(tx, BEN), start_countdown(tx)
         seat.affiliation = "Tea Company"
         erase(tx, BEN, {(1, BEN): "participant 2"}, (), world.now, "key")
         assert (seat.name, seat.affiliation) == ("participant 2", "")
         assert seat.person_id != BEN
         assert person not in tx
         assert countdown not in tx
-        assert forgetting.of_person(tx, BEN) is None
+        assert retention.of_person(tx, BEN) is None
 
     await found_group(world)
     await world.app.store.write(check)
@@ -49,8 +50,8 @@ async def test_erasure_updates_loaded_rows(world: World) -> None:
 async def test_merging_updates_loaded_rows(world: World) -> None:
     def check(tx: Session) -> None:
         first = people.add_expected(tx, "Benjamin", world.now)
-        seat, person, countdown = seats.get_row(tx, BEN), people.get_row(tx, BEN), start_countdown(tx)
-        merge_people.absorb(tx, first, BEN)
+        seat, person, countdown = memberships.get_row(tx, BEN), people.get_row(tx, BEN), start_countdown(tx)
+        merging.absorb(tx, first, BEN)
         assert seat.person_id == first
         assert person not in tx
         assert countdown not in tx
@@ -73,10 +74,10 @@ async def test_a_new_countdown_replaces_the_loaded_one(world: World) -> None:
 
 async def test_a_membership_is_read_again_without_losing_assignments(world: World) -> None:
     def check(tx: Session) -> None:
-        row = seats.get_row(tx, BEN)
+        row = memberships.get_row(tx, BEN)
         tx.exec(sa.update(SEAT).where(SEAT.c.id == BEN).values(lent_role=Role.FACILITATOR))
         row.region = "Africa"
-        assert seats.get_row(tx, BEN) is row
+        assert memberships.get_row(tx, BEN) is row
         assert (row.region, row.lent_role) == ("Africa", Role.FACILITATOR)
 
     await found_group(world)
@@ -85,7 +86,7 @@ async def test_a_membership_is_read_again_without_losing_assignments(world: Worl
 
 async def test_changing_the_owner_of_a_recipient_updates_its_loaded_row(world: World) -> None:
     def check(tx: Session) -> None:
-        report = digests.add(tx, "key", 1, "report", "", START, None)
+        report = schedules.add(tx, "key", 1, "report", "", START, None)
         recipients.set_owner(tx, RecipientKind.REPORT, report.key, BEN)
         assert report.owner_number == BEN
         recipients.pause_all(tx)

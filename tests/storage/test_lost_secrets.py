@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import psycopg
 
-from storage.database import Database
+from storage.db.database import Database
 from storage.polls.secret_keys import KEYS
-from tests.stories.assembly import CIVIL, seated
-from tests.world import Actor, World
+from tests.support.harness import Actor, World
+from tests.support.scenarios.poll_group import CIVIL, seated
 
 
 def crash(url: str) -> None:

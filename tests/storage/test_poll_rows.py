@@ -9,8 +9,8 @@ from storage.polls import polls
 from storage.polls.polls import Poll
 from storage.polls.states import State
 from storage.session import Session
-from tests.stories.assembly import four
-from tests.world import World
+from tests.support.harness import World
+from tests.support.scenarios.poll_group import four
 
 PROPOSER = 1
 """Ana's person id."""

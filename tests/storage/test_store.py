@@ -14,14 +14,14 @@ from pydantic import ValidationError
 
 from bot.addresses import AccountRef
 from bot.ports import Unavailable
-from storage import answers
-from storage.glossary import Word
+from storage.db.store import BATCH, READERS, Store
+from storage.engine import idempotency
+from storage.groups.glossary import Word
 from storage.groups.tables import PERSON, AccountRow, GroupRow
 from storage.session import Session
-from storage.store import BATCH, READERS, Store
-from tests.engine import tea
 from tests.storage.conftest import Depot, count, counted, make_group
-from tests.world import PATIENCE, START
+from tests.support import sample_feature
+from tests.support.harness import PATIENCE, START
 
 
 async def hold(store: Store) -> Callable[[], None]:
@@ -166,20 +166,20 @@ async def test_many_failures_in_one_batch(store: Store) -> None:
 
 async def test_what_was_gathered_by_one_who_failed_is_not_written(store: Store) -> None:
     def gathers(tx: Session) -> None:
-        answers.remember(tx, "lost", START, "answer")
+        idempotency.remember(tx, "lost", START, "answer")
         raise LookupError
 
     def keeps(tx: Session) -> None:
-        answers.remember(tx, "kept", START, "answer")
+        idempotency.remember(tx, "kept", START, "answer")
 
     await together(store, keeps, gathers)
-    assert await store.read(lambda tx: answers.recall(tx, "lost")) is None
-    assert await store.read(lambda tx: answers.recall(tx, "kept")) == "answer"
+    assert await store.read(lambda tx: idempotency.recall(tx, "lost")) is None
+    assert await store.read(lambda tx: idempotency.recall(tx, "kept")) == "answer"
 
 
 async def test_a_row_that_cannot_be_written_at_the_end_fails_only_its_own(store: Store) -> None:
     def same(tx: Session) -> str:
-        tx.defer(answers._INSERT_REQUEST, {"id": "same", "at": START, "answer": "answer"})
+        tx.defer(idempotency._INSERT_REQUEST, {"id": "same", "at": START, "answer": "answer"})
         return "kept"
 
     group = await make_group(store)
@@ -307,7 +307,7 @@ async def test_readers_cannot_write(store: Store) -> None:
     group = await make_group(store)
     writes: list[Callable[[Session], Any]] = [
         lambda tx: count(tx, group),
-        lambda tx: answers.remember(tx, "gathered", START, "answer"),
+        lambda tx: idempotency.remember(tx, "gathered", START, "answer"),
         lambda tx: tx.at_end("key", lambda: None),
         lambda tx: tx.add(AccountRow(ref="console:local/zoe", person_id=1)),
     ]
@@ -328,10 +328,10 @@ async def test_readers_see_what_is_committed_and_one_state_of_it(store: Store) -
     looked, go = threading.Event(), threading.Event()
 
     def look_twice(tx: Session) -> tuple[int, int]:
-        before = tea.cups(tx, group)
+        before = sample_feature.cups(tx, group)
         looked.set()
         assert go.wait(PATIENCE)
-        return before, tea.cups(tx, group)
+        return before, sample_feature.cups(tx, group)
 
     twice = asyncio.ensure_future(store.read(look_twice))
     await asyncio.to_thread(looked.wait, PATIENCE)
@@ -384,11 +384,11 @@ async def test_a_long_read_holds_up_no_other(store: Store) -> None:
 
     def last(tx: Session) -> int:
         over.set()
-        return tea.cups(tx, group)
+        return sample_feature.cups(tx, group)
 
     waited, first, second = await asyncio.gather(
         store.read(lambda tx: over.wait(PATIENCE), long=True),
-        store.read(lambda tx: tea.cups(tx, group)),
+        store.read(lambda tx: sample_feature.cups(tx, group)),
         store.read(last),
     )
     assert waited
@@ -429,7 +429,8 @@ async def test_reads_that_wait_share_one_transaction(store: Store) -> None:
         holding.append(asyncio.ensure_future(store.read(hold_up)))
         await asyncio.to_thread(began.wait, PATIENCE)
     asked = [
-        asyncio.ensure_future(store.read(runs.of("x", lambda tx: tea.cups(tx, group)))) for _ in range(10)
+        asyncio.ensure_future(store.read(runs.of("x", lambda tx: sample_feature.cups(tx, group))))
+        for _ in range(10)
     ]
     await asyncio.sleep(0)
     free[0].set()

@@ -6,9 +6,9 @@ import pytest
 import sqlalchemy as sa
 
 from bot.ports import ADDRESSES, Unavailable
+from storage.db.store import Store
+from storage.engine.vault import VAULT, StoredVault, forget
 from storage.session import Session
-from storage.store import Store
-from storage.vault import VAULT, StoredVault, forget
 
 SECRET = "a long and random text"
 

@@ -6,9 +6,9 @@ from collections.abc import AsyncIterator
 
 import pytest
 
-from tests.adapters.discord.double import Discord
-from tests.adapters.discord.people import Somebody
-from tests.adapters.discord.town import Kept, Town, TownClock
+from tests.adapters.discord.fake_server import Discord
+from tests.adapters.discord.harness import Kept, Town, TownClock
+from tests.adapters.discord.users import Somebody
 
 
 @pytest.fixture

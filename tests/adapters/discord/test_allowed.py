@@ -5,10 +5,10 @@ from __future__ import annotations
 import json
 from typing import Any
 
-from tests.adapters.discord import allowed
+from tests.adapters.discord import request_schemas
 from tests.adapters.discord.contract import FOLDER, needs_contract
 from tests.adapters.discord.test_payload import DECLARED
-from tests.tables import each_row
+from tests.support.table_cases import each_row
 
 _FILE = FOLDER / "recorded" / "limit-cases.json"
 _CASES = json.loads(_FILE.read_text(encoding="utf-8")) if _FILE.exists() else []
@@ -19,7 +19,7 @@ _OURS = ("good cmd", "good modal")
 @needs_contract
 @each_row("case", _CASES)
 def test_a_documented_limit_is_kept(case: dict[str, Any]) -> None:
-    faults = allowed.request(case["method"], case["path"], case["body"])
+    faults = request_schemas.request(case["method"], case["path"], case["body"])
     if not case["valid"]:
         assert faults
     elif case["name"] in _OURS:
@@ -27,7 +27,7 @@ def test_a_documented_limit_is_kept(case: dict[str, Any]) -> None:
 
 
 def test_our_own_commands_are_allowed() -> None:
-    assert allowed.commands(list(DECLARED.payload)) == []
+    assert request_schemas.commands(list(DECLARED.payload)) == []
 
 
 def test_our_own_kind_of_message_is_allowed() -> None:
@@ -35,4 +35,7 @@ def test_our_own_kind_of_message_is_allowed() -> None:
     button = {"type": 2, "style": 1, "label": "x", "custom_id": "c"}
     mentions: dict[str, Any] = {"parse": []}
     framed = {"type": 17, "components": [text, {"type": 1, "components": [button]}]}
-    assert allowed.message({"flags": 1 << 15, "components": [framed], "allowed_mentions": mentions}) == []
+    assert (
+        request_schemas.message({"flags": 1 << 15, "components": [framed], "allowed_mentions": mentions})
+        == []
+    )

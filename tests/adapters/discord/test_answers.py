@@ -9,9 +9,9 @@ from typing import Any
 import pytest
 
 from tests.adapters.discord import payloads
-from tests.adapters.discord.double import Fault
-from tests.adapters.discord.people import Heard, Somebody, buttons, text_of
-from tests.adapters.discord.town import Town
+from tests.adapters.discord.fake_server import Fault
+from tests.adapters.discord.harness import Town
+from tests.adapters.discord.users import Heard, Somebody, buttons, text_of
 
 with_threads = pytest.mark.usefixtures("tmp_path")
 """The story has a file of its own, and Discord is answered while the database works (tests/conftest.py)."""

@@ -5,9 +5,9 @@ from __future__ import annotations
 from typing import Any
 
 from adapters.discord.interaction import VIEW
-from tests.adapters.discord import payloads, rights
-from tests.adapters.discord.people import Somebody
-from tests.adapters.discord.town import Town
+from tests.adapters.discord import fake_permissions, payloads
+from tests.adapters.discord.harness import Town
+from tests.adapters.discord.users import Somebody
 
 LINK = "https://call.example.org/tea"
 
@@ -32,7 +32,7 @@ def event(town: Town) -> dict[str, Any]:
 
 
 async def test_an_event_moves_and_goes_with_its_meeting(town: Town) -> None:
-    town.discord.may |= rights.EVENTS
+    town.discord.may |= fake_permissions.EVENTS
     ana = await plans(town)
     made = event(town)
     assert (made["name"], made["entity_metadata"]["location"]) == ("Budget call", LINK)
@@ -56,6 +56,6 @@ async def test_where_events_are_not_allowed_nobody_is_disturbed(town: Town) -> N
 
 
 async def test_a_private_channel_has_no_event(town: Town) -> None:
-    town.discord.may |= rights.EVENTS
+    town.discord.may |= fake_permissions.EVENTS
     await plans(town, deny=str(VIEW))
     assert not any("scheduled-events" in each.path for each in town.discord.requests)

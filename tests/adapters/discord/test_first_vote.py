@@ -5,8 +5,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Any
 
-from tests.adapters.discord.people import Heard, Somebody, text_of
-from tests.adapters.discord.town import Town
+from tests.adapters.discord.harness import Town
+from tests.adapters.discord.users import Heard, Somebody, text_of
 
 WINDOW = 9
 PRESSES = (3, 5)

@@ -10,20 +10,20 @@ from datetime import datetime, timedelta
 import pytest
 from discord.http import Route
 
-from adapters.discord.bars import drawn
 from adapters.discord.gateway import DiscordGateway
 from adapters.discord.listeners import Client
+from adapters.discord.result_bars import drawn
 from bot.addresses import AccountRef, ChannelRef
 from bot.blocks import Block, Breakdown, Button, Buttons, Heading, Paragraph, State, Tone
-from bot.boundary import Reader, View
+from bot.errors import Fate, GatewayError, Hindrance
+from bot.i18n import Text, When
+from bot.models.interactions import Reader, View
 from bot.ports import Incomplete, Unsearchable
-from bot.refusals import Fate, GatewayError, Hindrance
 from bot.system import VirtualClock
-from bot.text import Text, When
 from tests.adapters.discord import payloads
-from tests.adapters.discord.double import Discord, Fault
-from tests.adapters.discord.people import buttons, text_of
-from tests.adapters.discord.rights import GIVE, PIN
+from tests.adapters.discord.fake_permissions import GIVE, PIN
+from tests.adapters.discord.fake_server import Discord, Fault
+from tests.adapters.discord.users import buttons, text_of
 
 NOW = datetime.fromisoformat(payloads.NOW)
 HOME = ChannelRef("discord", payloads.GUILD, payloads.HOME)

@@ -6,18 +6,18 @@ from typing import Any
 
 import pytest
 
-from adapters.discord.hints import Hints
+from adapters.discord.command_mentions import Hints
+from adapters.discord.directory import Names
+from adapters.discord.dispatch import _unquoted
 from adapters.discord.markup import DiscordMarkup, NoticeMarkup
-from adapters.discord.names import Names
-from adapters.discord.requests import _unquoted
 from bot.addresses import AccountRef, ChannelRef
-from bot.boundary import Door, Reader, Request
-from bot.offers import short_names
-from bot.text import Code, Text
-from bot.text.writer import write
+from bot.framework.buttons import short_names
+from bot.i18n import Code, Text
+from bot.models.interactions import Door, Reader, Request
+from bot.rendering.formatter import write
 from tests.adapters.discord import payloads
+from tests.adapters.discord.harness import Town
 from tests.adapters.discord.test_payload import DECLARED, SPECS
-from tests.adapters.discord.town import Town
 
 TYPED = {**short_names(SPECS.values()), **SPECS}
 

@@ -11,9 +11,9 @@ import pytest
 
 from adapters.discord.interaction import SEND
 from tests.adapters.discord import payloads
-from tests.adapters.discord.double import Fault
-from tests.adapters.discord.people import Heard, Somebody, buttons, text_of
-from tests.adapters.discord.town import Town
+from tests.adapters.discord.fake_server import Fault
+from tests.adapters.discord.harness import Town
+from tests.adapters.discord.users import Heard, Somebody, buttons, text_of
 
 POSTS = f"/channels/{payloads.HOME}/messages"
 

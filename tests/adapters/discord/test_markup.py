@@ -13,11 +13,11 @@ from adapters.discord.markup import PLAIN, DiscordMarkup, escaped
 from adapters.discord.rendering import rendered
 from bot.addresses import AccountRef, ChannelRef, MessageRef
 from bot.blocks import Buttons, Facts, Heading, Paragraph, Quote, Table, link
-from bot.boundary import Reader
-from bot.text import Code, Text, verbatim
-from bot.text.writer import write
-from tests.adapters.discord.fits import check_discord, components_of
-from tests.strategies import CHARACTERS
+from bot.i18n import Code, Text, verbatim
+from bot.models.interactions import Reader
+from bot.rendering.formatter import write
+from tests.adapters.discord.limit_checks import check_discord, components_of
+from tests.support.strategies import CHARACTERS
 
 _ENGLISH = Reader("en")
 _LINK = re.compile(r"https?://[^\s<]+[^<.,:;\"'\]\s]")

@@ -7,11 +7,11 @@ from typing import Any
 
 from adapters.discord import limits
 from adapters.discord.modals import modal, submitted
-from bot.boundary import Field, Form, Input, Reader, Suggestion
-from bot.refusals import Fault
-from bot.text import Text, verbatim
-from tests.adapters import windows
-from tests.adapters.discord import allowed
+from bot.errors import Fault
+from bot.i18n import Text, verbatim
+from bot.models.interactions import Field, Form, Input, Reader, Suggestion
+from tests.adapters import sample_forms
+from tests.adapters.discord import request_schemas
 from tests.adapters.discord.contract import faults, needs_contract
 
 QUESTION = Field("question", Text("question"), required=True, hint=Text("what is asked"))
@@ -22,7 +22,7 @@ _ASSUMED = (("label", None), ("disabled", False))
 def above(form: Form) -> str:
     """What stands above the fields."""
     body = modal(form).to_dict()
-    assert allowed.modal(body) == []
+    assert request_schemas.modal(body) == []
     return "\n".join(each["content"] for each in body["components"] if each["type"] == 10)
 
 
@@ -46,7 +46,7 @@ def test_fields_with_long_labels_that_differ_at_their_end_are_numbered() -> None
 
 
 def test_each_sort_of_field_has_its_component_filled_in() -> None:
-    texts, choices = windows.forms("discord")
+    texts, choices = sample_forms.forms("discord")
     assert (modal(texts).to_dict()["title"], modal(choices).to_dict()["title"]) == (
         "New poll",
         "Which days suit you?",
@@ -137,11 +137,11 @@ def test_the_fullest_form_is_taken() -> None:
     for form in (
         replace(FORM, fields=full, title=Text("t" * 90)),
         replace(FORM, fields=full[:4], faults=(Fault("", Text("f" * 9000)),)),
-        *windows.forms("discord"),
-        *windows.forms("slack"),
+        *sample_forms.forms("discord"),
+        *sample_forms.forms("slack"),
     ):
         body = modal(form).to_dict()
-        assert allowed.modal(body) == []
+        assert request_schemas.modal(body) == []
         assert faults("POST", "/interactions/1/t/callback", {"type": 9, "data": body}) == []
 
 

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from tests.adapters.discord.people import Somebody, buttons
-from tests.adapters.discord.town import Town
+from tests.adapters.discord.harness import Town
+from tests.adapters.discord.users import Somebody, buttons
 
 
 async def test_a_command_of_a_menu_asks_and_is_done(ana: Somebody) -> None:

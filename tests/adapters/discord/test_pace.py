@@ -12,9 +12,9 @@ from discord.http import Route
 
 from adapters.discord.listeners import Client
 from tests.adapters.discord import payloads
-from tests.adapters.discord.double import PATIENCE, Discord, Fault
-from tests.adapters.discord.people import Somebody, text_of
-from tests.adapters.discord.town import Town
+from tests.adapters.discord.fake_server import PATIENCE, Discord, Fault
+from tests.adapters.discord.harness import Town
+from tests.adapters.discord.users import Somebody, text_of
 
 OTHER = "400000000000000002"
 LIMITED = 3000.0

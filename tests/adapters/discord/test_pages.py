@@ -6,16 +6,16 @@ import json
 
 import pytest
 
-from adapters.discord.answers import one_page
-from adapters.discord.hints import UNTOLD
+from adapters.discord.command_mentions import UNTOLD
+from adapters.discord.responses import one_page
 from bot.blocks import Paragraph
-from bot.boundary import Reply
-from bot.pages import MORE
-from bot.parse.token import pack, unpack
-from bot.text import verbatim
-from tests.adapters.discord.fits import body_of
-from tests.adapters.discord.people import Somebody, buttons, text_of
-from tests.adapters.discord.town import Town
+from bot.framework.pagination import MORE
+from bot.framework.payloads import pack, unpack
+from bot.i18n import verbatim
+from bot.models.interactions import Reply
+from tests.adapters.discord.harness import Town
+from tests.adapters.discord.limit_checks import body_of
+from tests.adapters.discord.users import Somebody, buttons, text_of
 
 MORE_OF_IT = "Show more (2 of 2)"
 

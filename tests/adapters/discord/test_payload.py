@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 from adapters.discord.manifest import _LOCALES, declared
-from bot.feature import Registry
-from bot.offers import short_names
-from bot.parse.spec import spec_of
-from bot.text.catalog import known_language
+from bot.framework.buttons import short_names
+from bot.framework.feature import Registry
+from bot.framework.signature import spec_of
+from bot.i18n.catalog import known_language
 from commands import FEATURES
-from tests.adapters.discord import allowed
+from tests.adapters.discord import request_schemas
 from tests.adapters.discord.contract import faults, needs_contract
 
 SPECS = {path: spec_of(handles.command) for path, handles in Registry(FEATURES).commands.items()}
@@ -19,7 +19,7 @@ TOLD = {each["name"]: each for each in DECLARED.payload}
 @needs_contract
 def test_discord_takes_our_commands() -> None:
     assert faults("PUT", "/applications/1/commands", list(DECLARED.payload)) == []
-    assert allowed.commands(list(DECLARED.payload)) == []
+    assert request_schemas.commands(list(DECLARED.payload)) == []
 
 
 def test_twelve_names_are_listed_and_one_for_any_line() -> None:

@@ -12,10 +12,10 @@ from adapters.discord.interaction import ADMINISTRATOR, SEND, VIEW
 from adapters.discord.permissions import HISTORY, IN_THREADS, THREADS
 from bot.addresses import ChannelRef
 from tests.adapters.discord import payloads
-from tests.adapters.discord.double import Discord, Fault
+from tests.adapters.discord.fake_server import Discord, Fault
+from tests.adapters.discord.harness import Town
 from tests.adapters.discord.test_platform import discord, found, platform
-from tests.adapters.discord.town import Town
-from tests.adapters.program import convenor
+from tests.support.program import convenor
 
 __all__ = ["discord"]
 

@@ -13,16 +13,16 @@ import pytest
 from adapters.discord.command_diff import differences
 from adapters.discord.platform import DiscordPlatform
 from bot.addresses import ChannelRef
-from bot.app.wiring import build
-from bot.platforms import Services
+from bot.app.bootstrap import build
+from bot.engine.platform import Services
 from bot.settings import Settings
 from bot.system import AheadClock
 from tests.adapters.discord import payloads
-from tests.adapters.discord.double import Discord, Fault
-from tests.adapters.discord.people import Somebody
+from tests.adapters.discord.fake_server import Discord, Fault
+from tests.adapters.discord.harness import Kept
 from tests.adapters.discord.test_payload import DECLARED, SPECS
-from tests.adapters.discord.town import Kept
-from tests.adapters.program import convenor
+from tests.adapters.discord.users import Somebody
+from tests.support.program import convenor
 
 
 @pytest.fixture

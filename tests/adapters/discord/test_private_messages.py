@@ -5,12 +5,12 @@ from __future__ import annotations
 from datetime import timedelta
 from typing import Any
 
-from storage import notifications
+from storage.account import delivery_log
 from storage.session import Session
 from tests.adapters.discord import payloads
-from tests.adapters.discord.double import Fault
-from tests.adapters.discord.people import Somebody, text_of
-from tests.adapters.discord.town import Town
+from tests.adapters.discord.fake_server import Fault
+from tests.adapters.discord.harness import Town
+from tests.adapters.discord.users import Somebody, text_of
 
 WAITS = "something waits for you."
 
@@ -38,7 +38,7 @@ async def noted(town: Town, ben: Somebody) -> None:
     def note(tx: Session) -> None:
         person = tx.find_named(1, "Ben", None)[0].person_id
         assert person is not None
-        notifications.wake(tx, person, town.clock.now(), urgent=True)
+        delivery_log.wake(tx, person, town.clock.now(), urgent=True)
 
     await town.app.store.write(note)
     await town.settles()

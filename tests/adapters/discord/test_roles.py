@@ -8,8 +8,8 @@ from itertools import cycle
 import pytest
 
 from tests.adapters.discord import payloads
-from tests.adapters.discord.people import Somebody, text_of
-from tests.adapters.discord.town import Town
+from tests.adapters.discord.harness import Town
+from tests.adapters.discord.users import Somebody, text_of
 
 ROLES = {"delegates": 2000, "ngo": 1500, "youth": 1000, "academia": 500}
 PRESSES = 300

@@ -5,8 +5,8 @@ from __future__ import annotations
 from typing import Any
 
 from tests.adapters.discord import payloads
-from tests.adapters.discord.people import Somebody, select, text_of
-from tests.adapters.discord.town import Town
+from tests.adapters.discord.harness import Town
+from tests.adapters.discord.users import Somebody, select, text_of
 
 
 async def test_one_of_many_is_picked_on_an_old_card_once(town: Town, ana: Somebody) -> None:

@@ -8,8 +8,8 @@ import discord
 import pytest
 
 from tests.adapters.discord import payloads
-from tests.adapters.discord.people import Heard, Somebody, text_of
-from tests.adapters.discord.town import Town
+from tests.adapters.discord.harness import Town
+from tests.adapters.discord.users import Heard, Somebody, text_of
 
 SERVERS = 2600
 

@@ -10,13 +10,13 @@ import pytest
 from adapters.discord.permissions import IN_THREADS, THREADS
 from bot.addresses import AccountRef, ChannelRef, MessageRef
 from bot.blocks import Block, Button, Buttons, Paragraph
+from bot.errors import Fate, GatewayError, Hindrance
+from bot.i18n import Text, verbatim
 from bot.ports import Incomplete, Unsearchable
-from bot.refusals import Fate, GatewayError, Hindrance
-from bot.text import Text, verbatim
 from tests.adapters.discord import payloads
-from tests.adapters.discord.double import Fault
-from tests.adapters.discord.people import buttons, text_of
+from tests.adapters.discord.fake_server import Fault
 from tests.adapters.discord.test_gateway import HOME, NONCE, NOW, POSTS, Wire, view, wire
+from tests.adapters.discord.users import buttons, text_of
 
 __all__ = ["wire"]
 

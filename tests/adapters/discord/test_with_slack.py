@@ -6,11 +6,11 @@ from adapters.slack.gateway import SlackGateway
 from adapters.slack.rate_limit import Pace
 from adapters.slack.workspaces import Workspaces
 from bot.ports import Gateway
-from tests.adapters.discord.double import Discord
-from tests.adapters.discord.town import Kept, Town, TownClock
-from tests.adapters.slack.loopback import BOT_TOKEN, Loopback
-from tests.adapters.slack.people import member
-from tests.adapters.slack.rig import beside
+from tests.adapters.discord.fake_server import Discord
+from tests.adapters.discord.harness import Kept, Town, TownClock
+from tests.adapters.slack.fake_server import BOT_TOKEN, Loopback
+from tests.adapters.slack.harness import beside
+from tests.adapters.slack.users import member
 
 
 async def test_one_person_is_on_both(story_url: str) -> None:

@@ -10,11 +10,11 @@ from pathlib import Path
 
 import pytest
 
-from tests.adapters.loaded import Started
-from tests.adapters.program import environment, free_port, started
-from tests.adapters.slack.loopback import APP_TOKEN, BOT_TOKEN, PATIENCE, Loopback
-from tests.adapters.slack.people import SECRET
-from tests.adapters.slack.rig import Rig, rigged
+from tests.adapters.slack.fake_server import APP_TOKEN, BOT_TOKEN, PATIENCE, Loopback
+from tests.adapters.slack.harness import Rig, rigged
+from tests.adapters.slack.users import SECRET
+from tests.support.fork_server import Started
+from tests.support.program import environment, free_port, started
 
 SECRETS = ("hush", "a-long-random-text", "c0de")
 """Of the tests of OAuth."""

@@ -9,10 +9,10 @@ import pytest
 from aiohttp import ClientSession, CookieJar
 
 from tests.adapters.slack.conftest import Bot
-from tests.adapters.slack.loopback import Json, Loopback, Message
-from tests.adapters.slack.people import by_http, member
+from tests.adapters.slack.fake_server import Json, Loopback, Message
 from tests.adapters.slack.test_life import card, ready
 from tests.adapters.slack.test_oauth import GIVEN, comes_back, state_of
+from tests.adapters.slack.users import by_http, member
 
 
 @pytest.mark.slow

@@ -13,13 +13,13 @@ from adapters.slack.rate_limit import Pace
 from adapters.slack.workspaces import Installed, Workspaces
 from bot.addresses import AccountRef, ChannelRef
 from bot.blocks import Breakdown, Button, Buttons, Heading, Paragraph, State, Tone
-from bot.boundary import Reader, View
+from bot.errors import Fate, GatewayError, Hindrance
+from bot.i18n import Text, When, verbatim
+from bot.models.interactions import Reader, View
 from bot.ports import Unsearchable
-from bot.refusals import Fate, GatewayError, Hindrance
-from bot.text import Text, When, verbatim
-from tests.adapters.slack import published
+from tests.adapters.slack import contract
 from tests.adapters.slack.conftest import free_port
-from tests.adapters.slack.loopback import BOT_TOKEN, TEAM, Fault, Loopback
+from tests.adapters.slack.fake_server import BOT_TOKEN, TEAM, Fault, Loopback
 
 AT = datetime(2026, 12, 1, 9, 0, tzinfo=UTC)
 TEA = ChannelRef("slack", TEAM, "C0TEA")
@@ -244,7 +244,7 @@ async def test_votes_by_stakeholder_group_are_a_chart_or_lines(
     assert len(slack.called("chat.postMessage")) == 4
 
 
-@published.needed
+@contract.needed
 async def test_user_groups_move_with_the_turns_and_are_notified(
     slack: Loopback, gateway: SlackGateway
 ) -> None:

@@ -8,19 +8,19 @@ import pytest
 
 from adapters.slack.modals import Origin, answer_view, errors, form_view, values_of
 from bot.blocks import Paragraph, Quote
-from bot.boundary import Field, Form, Input, Reader, Suggestion
-from bot.refusals import Fault
-from bot.text import Text, verbatim
-from tests.adapters import windows
-from tests.adapters.slack import published
+from bot.errors import Fault
+from bot.i18n import Text, verbatim
+from bot.models.interactions import Field, Form, Input, Reader, Suggestion
+from tests.adapters import sample_forms
+from tests.adapters.slack import contract
 
 EN = Reader("en", "Europe/Paris")
 
 
 def asked(form: Form, *, plainly: bool = False) -> dict[str, Any]:
     view = form_view(form, Origin("slack:T1/C1", draft="d1"), plainly=plainly)
-    if published.FOLDER.is_dir():
-        assert published.view_faults(view) == []
+    if contract.FOLDER.is_dir():
+        assert contract.view_faults(view) == []
     return view
 
 
@@ -33,7 +33,7 @@ def elements(view: dict[str, Any]) -> dict[str, dict[str, Any]]:
 
 
 def test_a_window_has_its_title_its_question_its_labels_and_its_button() -> None:
-    texts, choices = map(asked, windows.forms("slack"))
+    texts, choices = map(asked, sample_forms.forms("slack"))
     assert (texts["title"]["text"], texts["submit"]["text"]) == ("New poll", "Post poll")
     question, answers, *_ = texts["blocks"]
     assert (question["label"]["text"], question["hint"]["text"]) == ("Question", "In a few words.")
@@ -52,7 +52,7 @@ def test_long_answers_that_differ_at_their_end_are_numbered() -> None:
 
 
 def test_each_sort_of_field_has_its_element_filled_in() -> None:
-    texts, choices = (elements(asked(form)) for form in windows.forms("slack"))
+    texts, choices = (elements(asked(form)) for form in sample_forms.forms("slack"))
     assert texts == {
         "question": {
             "type": "plain_text_input", "multiline": False, "max_length": 300, "initial_value": "Tea?"
@@ -60,7 +60,7 @@ def test_each_sort_of_field_has_its_element_filled_in() -> None:
         "answers": {
             "type": "plain_text_input", "multiline": True, "max_length": 3000, "initial_value": "Yes\nNo"
         },
-        "closes": {"type": "datetimepicker", "initial_date_time": int(windows.AT.timestamp())},
+        "closes": {"type": "datetimepicker", "initial_date_time": int(sample_forms.AT.timestamp())},
         "until": {"type": "datepicker", "initial_date": "2026-12-05"},
         "who": {"type": "users_select", "initial_user": "111"},
     }  # fmt: skip
@@ -76,7 +76,7 @@ def test_each_sort_of_field_has_its_element_filled_in() -> None:
 
 
 def test_whom_slack_lets_nobody_pick_is_named() -> None:
-    for form in (*windows.forms("discord"), *windows.forms("slack")):
+    for form in (*sample_forms.forms("discord"), *sample_forms.forms("slack")):
         named = elements(asked(form, plainly=True))
         people = {name: each for name, each in named.items() if name in ("who", "guests")}
         assert [each["initial_value"] for each in people.values()] in (["@ana"], ["@ana, @ben"])
@@ -111,7 +111,7 @@ def test_what_comes_back_is_what_would_be_typed() -> None:
         "text": {"type": "plain_text_input", "value": "Tea?"},
         "best": {"type": "radio_buttons", "selected_option": {"value": "tue"}},
         "days": {"type": "checkboxes", "selected_options": [{"value": "mon"}, {"value": "wed"}]},
-        "closes": {"type": "datetimepicker", "selected_date_time": int(windows.AT.timestamp())},
+        "closes": {"type": "datetimepicker", "selected_date_time": int(sample_forms.AT.timestamp())},
         "until": {"type": "datepicker", "selected_date": "2026-12-05"},
         "who": {"type": "users_select", "selected_user": "U1"},
         "guests": {"type": "multi_users_select", "selected_users": ["U1", "U2"]},
@@ -154,12 +154,12 @@ def test_a_modal_remembers_where_it_was_asked_for() -> None:
 def test_an_answer_can_be_a_modal() -> None:
     view = answer_view((Paragraph(Text("Done.")),), EN, Origin(""))
     assert "submit" not in view
-    if published.FOLDER.is_dir():
-        assert published.view_faults(view) == []
+    if contract.FOLDER.is_dir():
+        assert contract.view_faults(view) == []
 
 
 def test_a_text_to_copy_stands_in_a_field() -> None:
     said = Text("P-1, 8 December. The group adopted: “Tea & cake?”")
     view = answer_view((Quote(said, copied=True),), EN, Origin("slack:T1/C1"), Text("P-1"))
-    assert published.view_faults(view) == [] if published.FOLDER.is_dir() else True
+    assert contract.view_faults(view) == [] if contract.FOLDER.is_dir() else True
     assert elements(view)["copy0"]["initial_value"] == "P-1, 8 December. The group adopted: “Tea & cake?”"

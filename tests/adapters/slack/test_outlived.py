@@ -8,9 +8,9 @@ import signal
 import pytest
 
 from tests.adapters.slack.conftest import Bot
-from tests.adapters.slack.loopback import Loopback
-from tests.adapters.slack.people import Deliver, member
+from tests.adapters.slack.fake_server import Loopback
 from tests.adapters.slack.test_life import card, deliver, founded, posted, restarted
+from tests.adapters.slack.users import Deliver, member
 
 __all__ = ["deliver"]
 

@@ -8,10 +8,10 @@ from types import SimpleNamespace
 
 import pytest
 
-from adapters.slack.socket import Socket
-from tests.adapters.slack.loopback import APP_TOKEN, PATIENCE, Loopback
-from tests.adapters.slack.people import by_socket, member
-from tests.adapters.slack.rig import Rig
+from adapters.slack.socket_mode import Socket
+from tests.adapters.slack.fake_server import APP_TOKEN, PATIENCE, Loopback
+from tests.adapters.slack.harness import Rig
+from tests.adapters.slack.users import by_socket, member
 
 
 async def test_a_deaf_connection_is_replaced(slack: Loopback, rig: Rig) -> None:
@@ -73,7 +73,9 @@ async def test_a_connection_that_slack_ends_at_once_is_not_hammered_on(
             enough.set()
             await asyncio.Event().wait()
 
-    monkeypatch.setattr("adapters.slack.socket.asyncio", SimpleNamespace(**{**vars(asyncio), "sleep": pause}))
+    monkeypatch.setattr(
+        "adapters.slack.socket_mode.asyncio", SimpleNamespace(**{**vars(asyncio), "sleep": pause})
+    )
     slack.ends_at_once = "too_many_websockets"
     socket = Socket(rig.listening.app, rig.workspaces.client_of(None), APP_TOKEN)
     await socket.open()

@@ -6,7 +6,7 @@ from collections.abc import AsyncIterator
 
 import pytest
 
-from tests.adapters.web.site import Site, opened
+from tests.support.site import Site, opened
 
 
 @pytest.fixture

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from tests.adapters.web.site import Page, Site, link_in, text_of
-from tests.adapters.web.test_door import founded
+from tests.adapters.web.test_personal_links import founded
+from tests.support.site import Page, Site, link_in, text_of
 
 HOSTILE = "<script>alert(1)</script> Clocks drift & stop."
 

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from tests.adapters.web.post_office import opened_office
-from tests.adapters.web.site import Site, link_in, text_of
-from tests.adapters.web.test_door import founded
-from tests.adapters.web.test_invitations import KAJA, begun, invites
+from tests.adapters.email.imap_server import opened_office
+from tests.adapters.email.test_invitations import KAJA, begun, invites
+from tests.adapters.web.test_personal_links import founded
+from tests.support.site import Site, link_in, text_of
 
 
 async def test_oui_to_a_translation_that_was_turned_round_is_no_vote(story_url: str) -> None:

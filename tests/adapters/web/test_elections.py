@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from tests.adapters.web.site import Site, link_in, text_of
-from tests.adapters.web.test_invitations import HLA, KAJA, begun, letters
-from tests.stories.electing import accept, cast, finish, open_nominations, refuse
-from tests.stories.founding import formed
-from tests.stories.test_appointments import OPENSLIDES
+from tests.adapters.email.test_invitations import HLA, KAJA, begun, letters
+from tests.commands.general.members.test_appointments import OPENSLIDES
+from tests.support.scenarios.new_groups import formed
+from tests.support.scenarios.offices import accept, cast, finish, open_nominations, refuse
+from tests.support.site import Site, link_in, text_of
 
 
 async def test_people_move_in_stand_vote_and_read_the_result(site: Site) -> None:

@@ -10,17 +10,17 @@ from gzip import compress
 
 import pytest
 
-from adapters.web.limits import MOST_WAITING, SlowMail
-from adapters.web.origin import network
+from adapters.common.rate_limits import MOST_WAITING, SlowMail
+from adapters.web.http.client_address import network
+from adapters.web.http.server import LARGE, MOST, Server, for_operators
 from adapters.web.platform import unnamed_proxy
-from adapters.web.server import LARGE, MOST, Server, for_operators
-from bot.platforms import HttpRequest, HttpResponse
+from bot.engine.platform import HttpRequest, HttpResponse
 from bot.settings import Settings
 from bot.system import VirtualClock
-from tests.adapters.program import free_port
-from tests.adapters.web.site import Site, link_in, opened
-from tests.adapters.web.test_door import founded
-from tests.world import PATIENCE, START
+from tests.adapters.web.test_personal_links import founded
+from tests.support.harness import PATIENCE, START
+from tests.support.program import free_port
+from tests.support.site import Site, link_in, opened
 
 Headers = dict[str, str]
 

@@ -5,11 +5,11 @@ from __future__ import annotations
 import re
 from urllib.parse import urldefrag, urljoin
 
-from adapters.web.guides import FOLDER
-from adapters.web.links import Pass
-from tests.adapters.web.site import Site
-from tests.adapters.web.test_mailed_news import Six
-from tests.browser import Browser, faults, overflow
+from adapters.common.links.signing import Pass
+from adapters.web.routes.guides import FOLDER
+from tests.adapters.email.test_updates import Six
+from tests.support.browser import Browser, faults, overflow
+from tests.support.site import Site
 
 
 async def test_from_the_first_page_each_link_leads_to_a_guide(site: Site) -> None:

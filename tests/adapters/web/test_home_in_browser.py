@@ -9,9 +9,9 @@ from dataclasses import dataclass
 import pytest
 from playwright.async_api import Page
 
-from tests.adapters.web.coastal import AT, REPORT, at_work, started
-from tests.adapters.web.site import Site, Visitor, link_in
-from tests.browser import Browser, faults, overflow
+from tests.support.browser import Browser, faults, overflow
+from tests.support.scenarios.email_group import AT, REPORT, at_work, started
+from tests.support.site import Site, Visitor, link_in
 
 PHONE = 375
 

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from tests.adapters.web.site import Page, Site
-from tests.adapters.web.test_door import founded, joins
+from tests.adapters.web.test_personal_links import founded, joins
+from tests.support.site import Page, Site
 
 
 async def test_an_hour_takes_eight_presses_in_a_browser(site: Site) -> None:

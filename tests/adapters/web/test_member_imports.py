@@ -4,15 +4,15 @@ from __future__ import annotations
 
 import pytest
 
-from bot.pasted_list import PastedList
-from commands.member.lookup import address_of
-from storage.groups import seats
+from bot.parse.member_lists import PastedList
+from commands.general.members.lookup import address_of
+from storage.members import memberships
 from storage.session import Session
-from tests.adapters.web.site import Site
-from tests.adapters.web.test_invitations import begun
-from tests.stories.founding import group_here
-from tests.vectors import load_vectors
-from tests.world import Actor
+from tests.adapters.email.test_invitations import begun
+from tests.support.harness import Actor
+from tests.support.scenarios.new_groups import group_here
+from tests.support.site import Site
+from tests.support.vectors import load_vectors
 
 Member = tuple[str, str, str, str]
 
@@ -29,7 +29,7 @@ async def list_members(site: Site) -> list[Member]:
 
     def look(tx: Session) -> list[Member]:
         web = site.world.app.engine.registry.web
-        others = sorted(seats.sitting(tx, group_here(tx)), key=lambda seat: seat.number)[1:]
+        others = sorted(memberships.sitting(tx, group_here(tx)), key=lambda seat: seat.number)[1:]
         return [(seat.name, address_of(tx, web, seat), seat.affiliation, seat.role) for seat in others]
 
     return await site.world.reads(look)

@@ -11,14 +11,14 @@ import pytest
 from aiohttp import ClientSession
 from playwright.async_api import Page, expect
 
-from adapters.console.callers import Callers
 from adapters.console.play import perform
-from adapters.console.stage import Stage
-from adapters.web.playground import STORIES, TOLD, read_story
-from bot.app.wiring import fresh, play_in_browser
+from adapters.console.simulation import Stage
+from adapters.console.users import Callers
+from adapters.web.playground.routes import STORIES, TOLD, read_story
+from bot.app.bootstrap import fresh, play_in_browser
 from bot.system import VirtualClock
-from tests.adapters.program import free_port, piped
-from tests.browser import Browser, faults, overflow
+from tests.support.browser import Browser, faults, overflow
+from tests.support.program import free_port, piped
 
 MONDAY = datetime(2026, 12, 7, 9, tzinfo=UTC)
 

@@ -7,14 +7,14 @@ from pathlib import Path
 import pytest
 
 from adapters.web.platform import WebPlatform
-from adapters.web.starting import first_link
+from adapters.web.routes.create_group import first_link
 from bot.settings import Settings
 from bot.system import VirtualClock
 from storage.session import Session
-from tests.adapters.program import convenor, free_port
-from tests.adapters.web.site import SECRET, Site, link_in, opened
-from tests.adapters.web.test_invitations import begun
-from tests.world import START
+from tests.adapters.email.test_invitations import begun
+from tests.support.harness import START
+from tests.support.program import convenor, free_port
+from tests.support.site import SECRET, Site, link_in, opened
 
 OUTSIDE = "https://decisions.invalid"
 MAIL = {"CONVENOR_MAIL_FROM": "bot@example.org", "CONVENOR_SECRET_KEY": SECRET}

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import pytest
 
-from tests.adapters.web.site import Site, text_of
-from tests.adapters.web.test_invitations import letters
-from tests.adapters.web.test_webhooks import Receiver, allowing, decides, receiver
-from tests.stories.assembly import four
-from tests.world import Actor
+from tests.adapters.email.test_invitations import letters
+from tests.adapters.webhooks.test_gateway import Receiver, allowing, decides, receiver
+from tests.support.harness import Actor
+from tests.support.scenarios.poll_group import four
+from tests.support.site import Site, text_of
 
 __all__ = ["allowing", "receiver"]
 

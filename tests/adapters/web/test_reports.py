@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import re
 
-from tests.adapters.web.site import Site, link_in, text_of
-from tests.adapters.web.test_door import founded, joins, with_amina
-from tests.stories.assembly import CIVIL, GOVERNMENT, seated
-from tests.stories.test_reports import says
+from tests.adapters.web.test_personal_links import founded, joins, with_amina
+from tests.commands.governance.reports.test_reports import says
+from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, seated
+from tests.support.site import Site, link_in, text_of
 
 
 async def test_the_public_and_a_receiver_learn_nothing_of_private_times_and_single_people(site: Site) -> None:

@@ -4,15 +4,15 @@ from __future__ import annotations
 
 import pytest
 
-from bot.boundary import Reader
-from bot.charters import read_charter
-from bot.text.phrases import rules_name
-from bot.text.writer import PlainMarkup, write
-from commands.charter.library import presets
-from storage.polls import charters
-from tests.adapters.web.coastal import AT, at_work, sends, started
-from tests.adapters.web.site import Site
-from tests.browser import Browser, faults
+from bot.models.charters import read_charter
+from bot.models.interactions import Reader
+from bot.rendering.formatter import PlainMarkup, write
+from bot.rendering.phrases import rules_name
+from commands.governance.charters.lookup import presets
+from storage.charters import charters
+from tests.support.browser import Browser, faults
+from tests.support.scenarios.email_group import AT, at_work, sends, started
+from tests.support.site import Site
 
 
 async def get_preset_in_force(site: Site) -> str:

@@ -9,10 +9,10 @@ from pathlib import Path
 import pytest
 from aiohttp import ClientConnectionError, ClientSession
 
-from adapters.web.server import Server
-from tests.adapters.program import free_port, piped
-from tests.adapters.web.site import SECRET
-from tests.world import PATIENCE
+from adapters.web.http.server import Server
+from tests.support.harness import PATIENCE
+from tests.support.program import free_port, piped
+from tests.support.site import SECRET
 
 
 async def test_unknown_paths_get_503_until_all_routes_are_added() -> None:

@@ -8,20 +8,20 @@ from dataclasses import dataclass
 
 import pytest
 
-from bot.boundary import Form, Reply
-from bot.parse.token import pack, unpack
+from bot.framework.payloads import pack, unpack
+from bot.models.interactions import Form, Reply
 from bot.ports import MAX_INVITATIONS_PER_DAY
-from bot.text.plain import plain_reply
-from storage import record
-from tests.adapters.web.beginnings import played_once
-from tests.adapters.web.post_office import opened_office
-from tests.adapters.web.site import Page, Site, Visitor, link_in, opened, text_of
+from bot.rendering.plain_text import plain_reply
+from storage import audit
+from tests.adapters.email.imap_server import opened_office
+from tests.adapters.email.test_invitations import HLA, KAJA, begun, invites, letters
 from tests.adapters.web.test_api import Tool
-from tests.adapters.web.test_invitations import HLA, KAJA, begun, invites, letters
-from tests.stories.electing import accept, cast, finish, list_roll, open_nominations, read
-from tests.stories.founding import formed
-from tests.stories.linking import code_of
-from tests.world import Actor
+from tests.support.harness import Actor
+from tests.support.scenarios.linked_accounts import code_of
+from tests.support.scenarios.new_groups import formed
+from tests.support.scenarios.offices import accept, cast, finish, list_roll, open_nominations, read
+from tests.support.site import Page, Site, Visitor, link_in, opened, text_of
+from tests.support.site_snapshot import played_once
 
 THIEF = "thief@example.net"
 DELEGATED = "A link from a coordinator cannot do this"
@@ -257,7 +257,7 @@ async def test_an_attached_address_votes_on_an_office_after_14_days(
 
 async def test_the_audit_log_shows_who_made_a_link(site: Site) -> None:
     await make_link_for_kofi((await make_group(site)).ana)
-    entries = await site.world.reads(lambda tx: list(record.entries(tx, 1, 0)))
+    entries = await site.world.reads(lambda tx: list(audit.entries(tx, 1, 0)))
     assert [entry.by for entry in entries if entry.kind == "member.linked"] == [1]
     assert "Kofi" in (await accept(site.world.person("ben"), "/record show")).text
 

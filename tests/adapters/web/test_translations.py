@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from tests.adapters.web.site import Site, link_in, text_of
-from tests.adapters.web.test_invitations import invites
-from tests.stories.assembly import GOVERNMENT, PRIVATE, seated
+from tests.adapters.email.test_invitations import invites
+from tests.support.scenarios.poll_group import GOVERNMENT, PRIVATE, seated
+from tests.support.site import Site, link_in, text_of
 
 LEILA = '"name, e-mail, group, language\nLeila Haddad, leila@example.org, civil society, arabic"'
 TEXTS = {

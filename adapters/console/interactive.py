@@ -1,0 +1,101 @@
+"""The console in a terminal, with line editing and completion. Messages appear above the line."""
+
+from __future__ import annotations
+
+import shutil
+from collections.abc import AsyncGenerator, Iterable, Sequence
+
+from prompt_toolkit import PromptSession, print_formatted_text
+from prompt_toolkit.completion import CompleteEvent, Completer, Completion, WordCompleter
+from prompt_toolkit.document import Document
+from prompt_toolkit.formatted_text import FormattedText
+from prompt_toolkit.history import DummyHistory
+from prompt_toolkit.key_binding import KeyBindings, KeyPressEvent
+from prompt_toolkit.styles import Style as Look
+
+from adapters.console.terminal import Complete, Style
+from bot.rendering.text_width import WIDTH
+
+NARROWEST = 20
+"""The least columns that we lay out for."""
+# Readable on light and dark. NO_COLOR works.
+_LOOK = Look.from_dict({"prompt": "bold", "head": "bold", "note": "", "trouble": "ansired", "plain": ""})
+
+
+class Screen:
+    """`complete` gives suggestions for a line."""
+
+    def __init__(self, complete: Complete) -> None:
+        self._lines: PromptSession[str] = PromptSession(
+            completer=_Completer(complete),
+            complete_while_typing=False,
+            search_ignore_case=True,
+            style=_LOOK,
+            reserve_space_for_menu=6,
+        )
+
+    @property
+    def width(self) -> int:
+        return max(min(shutil.get_terminal_size((WIDTH, 24)).columns, WIDTH), NARROWEST)
+
+    def write(self, text: str, style: Style = Style.PLAIN) -> None:
+        # Above the prompt, when somebody is typing.
+        print_formatted_text(FormattedText([(f"class:{style.value}", text)]), style=_LOOK)
+
+    async def read(self, prompt: str) -> str:
+        """Ctrl-C empties the line. On an empty line it raises KeyboardInterrupt."""
+        while True:
+            try:
+                return await self._lines.prompt_async([("class:prompt", prompt)])
+            except KeyboardInterrupt:
+                if not self._lines.default_buffer.text:
+                    raise
+
+    async def ask(self, prompt: str, value: str, choices: Sequence[str], *, long: bool) -> str:
+        asking: PromptSession[str] = PromptSession(
+            history=DummyHistory(),
+            completer=WordCompleter(list(choices), ignore_case=True, sentence=True),
+            complete_while_typing=False,
+            style=_LOOK,
+            multiline=long,
+            key_bindings=_ends(value) if long else None,
+            prompt_continuation=" " * len(prompt),
+        )
+        return await asking.prompt_async([("class:prompt", prompt)], default=value)
+
+
+def _ends(value: str) -> KeyBindings:
+    """Enter ends a long text if nothing was changed, or after a line with only a dot."""
+    bindings = KeyBindings()
+
+    @bindings.add("enter")
+    def _(event: KeyPressEvent) -> None:
+        buffer = event.current_buffer
+        lines = buffer.text.split("\n")
+        if lines[-1] == "." and buffer.document.is_cursor_at_the_end:
+            buffer.document = Document("\n".join(lines[:-1]))
+        elif buffer.text != value:
+            buffer.newline()
+            return
+        buffer.validate_and_handle()
+
+    return bindings
+
+
+class _Completer(Completer):
+    def __init__(self, complete: Complete) -> None:
+        self._complete = complete
+
+    def get_completions(self, document: Document, complete_event: CompleteEvent) -> Iterable[Completion]:
+        return ()  # Ours is asynchronous.
+
+    async def get_completions_async(
+        self, document: Document, complete_event: CompleteEvent
+    ) -> AsyncGenerator[Completion, None]:
+        for candidate in await self._complete(document.text_before_cursor):
+            yield Completion(
+                candidate.text,
+                start_position=-candidate.length,
+                display=candidate.text.strip(),
+                display_meta=candidate.about,
+            )

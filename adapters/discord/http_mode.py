@@ -1,0 +1,100 @@
+"""Takes interactions over HTTP, and checks their signatures."""
+
+from __future__ import annotations
+
+import json
+import logging
+from collections.abc import Callable, Iterator
+from datetime import datetime, timedelta
+from typing import Final
+
+import discord
+from cryptography.exceptions import InvalidSignature
+from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PublicKey
+
+from adapters.discord import internals
+from bot.engine.platform import HttpRequest, HttpResponse
+from bot.ports import Clock, Finding
+
+log = logging.getLogger(__name__)
+
+OLDEST: Final = timedelta(minutes=5)
+"""Older requests are refused: somebody may repeat them."""
+LARGEST: Final = 512 * 1024
+PATH: Final = "/discord/interactions"
+_PAGE: Final = "on the page General Information of your application"
+
+
+class Endpoint:
+    """Each interaction goes on to `on_interaction`. Its answer follows through Discord's Web API."""
+
+    def __init__(self, public_key: str, client: Callable[[], discord.Client | None], clock: Clock) -> None:
+        """`client` gives the one that is logged in."""
+        self._key = Ed25519PublicKey.from_public_bytes(bytes.fromhex(public_key))
+        self._client = client
+        self._clock = clock
+
+    async def serve(self, arrived: HttpRequest) -> HttpResponse:
+        if len(arrived.body) > LARGEST:
+            return HttpResponse(413)
+        if wrong := self._wrong(arrived):
+            log.warning(wrong, extra={"action": "bad_signature"})
+            return HttpResponse(401)
+        arrived.next_begins()
+        try:
+            payload = json.loads(arrived.body)
+            kind = int(payload["type"])
+        except (ValueError, KeyError, TypeError, RecursionError):
+            log.warning("not an interaction", extra={"action": "odd_interaction"})
+            return HttpResponse(400)
+        if kind == discord.InteractionType.ping.value:
+            pong = {"type": discord.InteractionResponseType.pong.value}
+            return HttpResponse(200, json.dumps(pong).encode(), "application/json")
+        if (client := self._client()) is None:
+            return HttpResponse(503)
+        internals.hear_interaction(client, payload)
+        return HttpResponse(202)
+
+    def _wrong(self, arrived: HttpRequest) -> str:
+        """What is wrong with the signature. Empty: it is right."""
+        timestamp = arrived.headers.get("x-signature-timestamp", "")
+        try:
+            signature = bytes.fromhex(arrived.headers.get("x-signature-ed25519", ""))
+            self._key.verify(signature, timestamp.encode() + arrived.body)
+            signed_at = datetime.fromtimestamp(int(timestamp), self._clock.now().tzinfo)
+        except (InvalidSignature, ValueError, OverflowError, OSError):
+            return "a bad signature"
+        if abs(self._clock.now() - signed_at) > OLDEST:
+            return "signed at another time: it is an old request, or the clock of this machine is wrong"
+        return ""
+
+
+def findings(application: discord.AppInfo, public_key: str | None, web_url: str | None) -> Iterator[Finding]:
+    """Checks whether Discord sends interactions to us: to our address, or on our connection."""
+    sent_to = application.interactions_endpoint_url
+    if public_key is None:
+        if sent_to:
+            wrong = (
+                f"Discord sends them to {sent_to}, and not on the connection where Convenor waits for them"
+            )
+            mend = f"Remove Interactions Endpoint URL {_PAGE}, or set DISCORD_PUBLIC_KEY."
+            yield Finding(_ABOUT, wrong, mend)
+        return
+    if application.verify_key.casefold() != public_key.casefold():
+        yield Finding(
+            "DISCORD_PUBLIC_KEY",
+            "it is not that of this application",
+            f"Copy Public Key again: it is {_PAGE}.",
+        )
+    address = f"{web_url or 'https://…'}{PATH}"
+    if not sent_to:
+        mend = f"Start Convenor, then set Interactions Endpoint URL to {address}, {_PAGE}."
+        yield Finding(
+            _ABOUT, "Discord does not send them to an address, and Convenor waits for them at one", mend
+        )
+    else:
+        elsewhere = f", and not to {address}" if web_url is not None and sent_to != address else ""
+        yield Finding(_ABOUT, f"Discord sends them to {sent_to}{elsewhere}")
+
+
+_ABOUT: Final = "Discord's interactions"

@@ -1,0 +1,95 @@
+"""HTTP mode: checks what Slack posts to us. Requests that are not signed, too old or malformed get a 4xx."""
+
+from __future__ import annotations
+
+import json
+import logging
+import re
+from collections.abc import Mapping
+from typing import Any
+from urllib.parse import parse_qsl
+
+from slack_bolt.async_app import AsyncApp
+from slack_bolt.request.async_request import AsyncBoltRequest
+from slack_sdk import signature
+
+from bot.engine.platform import HttpRequest, HttpResponse
+from bot.ports import Clock
+
+log = logging.getLogger(__name__)
+
+EVENTS = "/slack/events"
+BOLT_FAULTS = (AttributeError, LookupError, TypeError, ValueError)
+"""What bolt raises for a payload that it does not understand."""
+_SSL_CHECK = re.compile(rb"(?:^|&)ssl_check=1(?:&|$)")
+_SHORT = 1000
+"""Bytes: such a request has two short fields."""
+
+
+class _SignatureClock(signature.Clock):
+    """Our clock for the verifier. Bolt's own check uses the machine's clock, but ours is corrected by Slack's."""
+
+    def __init__(self, clock: Clock) -> None:
+        self._clock = clock
+
+    def now(self) -> float:
+        return self._clock.now().timestamp()
+
+
+class Http:
+    def __init__(self, secret: str, clock: Clock, app: AsyncApp) -> None:
+        self._verifier = signature.SignatureVerifier(secret, _SignatureClock(clock))
+        self._app = app
+
+    async def serve(self, arrived: HttpRequest) -> HttpResponse:
+        if arrived.query.get("ssl_check") == "1" or _SSL_CHECK.search(arrived.body[:_SHORT]):
+            # Slack checks our certificate now and then, without a signature.
+            return HttpResponse(200)
+        if arrived.method != "POST":
+            return HttpResponse(405)
+        if not self._signed(arrived.body, arrived.headers):
+            return _refused(401, "not signed")
+        arrived.next_begins()
+        payload = _read(arrived.body, arrived.headers.get("content-type", ""))
+        if payload is None:
+            return _refused(400, "malformed")
+        try:
+            # It was checked. As "socket_mode", bolt does not read it again.
+            response = await self._app.async_dispatch(AsyncBoltRequest(mode="socket_mode", body=payload))
+        except BOLT_FAULTS:
+            return _refused(400, "malformed")
+        kind = response.first_headers().get("content-type", "text/plain; charset=utf-8")
+        return HttpResponse(response.status, (response.body or "").encode(), kind)
+
+    def _signed(self, body: bytes, headers: Mapping[str, str]) -> bool:
+        try:
+            return self._verifier.is_valid_request(body, dict(headers))
+        except (
+            ValueError,
+            TypeError,
+            OverflowError,
+        ):  # A malformed timestamp or signature, or a body not in UTF-8.
+            return False
+
+
+def _read(body: bytes, content_type: str) -> dict[str, Any] | None:
+    """The payload. None: Slack does not send such a thing."""
+    try:
+        text = body.decode("utf-8")
+        if content_type.partition(";")[0].strip() == "application/json":
+            return _typed(json.loads(text))
+        fields = dict(parse_qsl(text, strict_parsing=True, keep_blank_values=True))
+        if "payload" in fields:
+            return _typed(json.loads(fields["payload"]))
+    except (ValueError, RecursionError):
+        return None
+    return fields if "command" in fields else None
+
+
+def _typed(payload: object) -> dict[str, Any] | None:
+    return payload if isinstance(payload, dict) and isinstance(payload.get("type"), str) else None
+
+
+def _refused(status: int, why: str) -> HttpResponse:
+    log.warning("refused: %s", why, extra={"action": "slack_request_refused"})
+    return HttpResponse(status, why.encode())

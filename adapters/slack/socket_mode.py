@@ -1,0 +1,143 @@
+"""Socket Mode: we connect to Slack, so it works behind a firewall.
+
+The library reconnects by itself. If it does not, we open a new connection.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import json
+import logging
+import time
+from collections.abc import Mapping
+from typing import Any
+
+from slack_bolt.async_app import AsyncApp
+from slack_bolt.request.async_request import AsyncBoltRequest
+from slack_sdk.errors import SlackApiError
+from slack_sdk.socket_mode.aiohttp import SocketModeClient
+from slack_sdk.socket_mode.request import SocketModeRequest
+from slack_sdk.socket_mode.response import SocketModeResponse
+from slack_sdk.web.async_client import AsyncWebClient
+
+from adapters.slack.errors import DENIED, code_of
+from adapters.slack.http_mode import BOLT_FAULTS
+from adapters.slack.workspaces import quiet
+from bot.ports import Unavailable
+
+log = logging.getLogger(__name__)
+
+PING = 5.0
+"""Seconds between two checks of the connection."""
+DEAF = 6
+"""After so many failed checks in a row we connect anew."""
+BRIEF = 10.0
+"""Seconds. After the second connection in a row that was shorter, we wait before the next one."""
+LONGEST = 20.0
+AT_START = 30.0
+_DENIED_PAUSE = 60.0
+"""Seconds until we try a refused token again."""
+
+
+class _Link(SocketModeClient):
+    """Waits before it connects again, if Slack refuses or ends connections at once."""
+
+    _opened_at = 0.0
+    _in_a_row = 0
+
+    async def issue_new_wss_url(self) -> str:
+        self._in_a_row = self._in_a_row + 1 if time.monotonic() - self._opened_at < BRIEF else 0
+        if self._in_a_row > 1:
+            # There are too many connections, or Socket Mode is off.
+            log.warning("Slack ends the connection again and again", extra={"action": "socket_ended"})
+            await asyncio.sleep(min(2.0 ** (self._in_a_row - 1), LONGEST))
+        try:
+            url = await super().issue_new_wss_url()
+            self._opened_at = time.monotonic()
+            return url
+        except SlackApiError as fault:
+            if (code := code_of(fault)) in DENIED:
+                log.warning("Slack refuses SLACK_APP_TOKEN (%s)", code, extra={"action": "token_refused"})
+                await asyncio.sleep(_DENIED_PAUSE)
+            raise
+
+
+class Socket:
+    """`token` is the app-level token. `pause`: seconds between two checks."""
+
+    def __init__(self, app: AsyncApp, client: AsyncWebClient, token: str, pause: float = PING) -> None:
+        self._pause = pause
+        self._app = app
+        self._client = client
+        self._token = token
+        self._link: _Link | None = None
+        self._taken: object = None
+        """The session on which Slack said hello. Before that it sends nothing."""
+        self._hello = asyncio.Event()
+
+    async def connected(self) -> bool:
+        link = self._link
+        return link is not None and self._taken is link.current_session and await link.is_connected()
+
+    async def trouble(self) -> str:
+        """Why we are not ready. Empty if we are."""
+        return "" if await self.connected() else "not connected"
+
+    async def open(self) -> None:
+        """Raises Unavailable."""
+        try:
+            async with asyncio.timeout(AT_START):
+                await self._connect()
+        except TimeoutError as late:
+            await self.close()
+            raise Unavailable(
+                "Slack opened no connection for Socket Mode. Check that Socket Mode is on in the settings of"
+                " your app, and that this machine may open WebSocket connections."
+            ) from late
+
+    async def watch(self) -> None:
+        """Until it is cancelled."""
+        misses = 0
+        while True:
+            await asyncio.sleep(self._pause)
+            misses = 0 if await self.connected() else misses + 1
+            if misses >= DEAF:
+                log.warning("Socket Mode is deaf; connecting anew", extra={"action": "socket_deaf"})
+                misses = 0
+                await self.close()
+                try:
+                    async with asyncio.timeout(AT_START):
+                        await self._connect()
+                except TimeoutError:
+                    log.warning("Slack cannot be reached", extra={"action": "socket_unreachable"})
+
+    async def close(self) -> None:
+        link, self._link = self._link, None
+        if link is not None:
+            await link.close()  # type: ignore[no-untyped-call]
+
+    async def _connect(self) -> None:
+        self._link = _Link(self._token, logger=quiet, web_client=self._client, ping_interval=PING)
+        self._link.socket_mode_request_listeners.append(self._received)
+        self._link.message_listeners.append(self._on_message)
+        self._taken = None
+        self._hello.clear()
+        await self._link.connect()  # type: ignore[no-untyped-call]
+        await self._hello.wait()
+
+    async def _on_message(self, client: Any, message: Mapping[str, Any], raw: str | None = None) -> None:
+        link = self._link
+        if message.get("type") == "hello" and link is not None and link is client:
+            self._taken = link.current_session
+            self._hello.set()
+
+    async def _received(self, client: Any, request: SocketModeRequest) -> None:
+        payload = None
+        try:
+            answer = await self._app.async_dispatch(
+                AsyncBoltRequest(mode="socket_mode", body=request.payload)
+            )
+            payload = json.loads(answer.body) if answer.body else None
+        except BOLT_FAULTS:
+            log.warning("refused: malformed", extra={"action": "slack_request_refused"})
+        await client.send_socket_mode_response(SocketModeResponse(request.envelope_id, payload))

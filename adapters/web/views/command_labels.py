@@ -1,0 +1,76 @@
+"""What a chat tells people to type, as a page says it: nobody types there. A command is called by its title, and a
+parameter by the label of its field."""
+
+from __future__ import annotations
+
+from typing import Generic
+
+from bot.addresses import ChannelRef
+from bot.blocks import Button
+from bot.engine.dispatcher import Engine
+from bot.errors import Refusal
+from bot.framework.commands import Choice, Flag, Menu, Right, Scope
+from bot.framework.signature import Param, Spec
+from bot.frozen import frozen
+from bot.i18n import Text, Words, verbatim
+from bot.models.interactions import Door, Nobody, Request
+from bot.parse.tokenizer import tokenize
+from bot.ports import T
+
+
+def for_strangers(spec: Spec) -> bool:
+    """Whether somebody may do it whom the group does not know yet."""
+    return spec.command.right is Right.ANYONE and spec.command.scope is Scope.GROUP
+
+
+def joins(spec: Spec) -> bool:
+    """Whether it is how people come into a group: public pages lead to it."""
+    return spec.command.menu is Menu.PAGES and not spec.command.pages
+
+
+@frozen
+class TypedLines(Generic[T]):
+    """`path` is the command that the page is about."""
+
+    engine: Engine[T]
+    path: str = ""
+
+    def read(self, line: str) -> Button | Words | None:
+        """A command as a button, with values as one would type them. None: it is an example of what to write."""
+        if line.startswith("/"):
+            return self._command(line)
+        try:
+            word, *others = tokenize(line)
+        except ValueError:  # No words, or a quote that does not end.
+            return None
+        param = self._param(word.name) if word.name and not others else None
+        return None if param is None else _named(param, word.value)
+
+    def _command(self, line: str) -> Button | None:
+        request = Request("", Nobody.PUBLIC, ChannelRef("", "", ""), Door.LINE, line=line)
+        try:
+            ready = self.engine.parser.parse(request)
+        except Refusal:
+            return None
+        command = ready.signature.command
+        title = command.about if for_strangers(ready.signature) else command.title or command.about
+        return Button(title, command.path, tuple(ready.arguments.items()))
+
+    def _param(self, name: str) -> Param | None:
+        specs = self.engine.specs
+        first = (specs[self.path],) if self.path in specs else ()
+        return next((param for spec in (*first, *specs.values()) if (param := spec.find_param(name))), None)
+
+
+def _named(param: Param, value: str) -> Words:
+    """A value as the form shows it: its label, and what was chosen."""
+    label, text = param.kind.label or verbatim(param.name), verbatim(value)
+    match param.kind:
+        case Flag(tick=Text() as tick):
+            label = tick
+            value = "" if value == "yes" else value
+        case Choice() as kind:
+            text = next((words for member, words in kind.labels if member is kind.meant(value)), text)
+        case _:
+            pass
+    return Text("{label}: {value}", label=label, value=text) if value else label

@@ -1,0 +1,280 @@
+"""Puts the engine, the features, the store and the platforms together."""
+
+from __future__ import annotations
+
+import asyncio
+import gc
+import sys
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass
+from datetime import timedelta
+from functools import partial
+from itertools import count
+from pathlib import Path
+
+from bot.app.monitoring import Watch
+from bot.app.plugins import all_features, outside_platforms
+from bot.engine import delivery_status
+from bot.engine.dispatcher import Engine
+from bot.engine.platform import Platform, Services, SettingsError
+from bot.framework.feature import Registry
+from bot.framework.signature import Spec, spec_of
+from bot.jobs.outbox_dispatcher import CARD_EDIT_INTERVAL, OutboxDispatcher
+from bot.jobs.scheduler import Scheduler
+from bot.models import webhooks
+from bot.ports import Clock, Gateway, Unavailable, Web
+from bot.settings import Settings
+from bot.system import SystemClock, new_key
+from commands import FEATURES
+from storage.account import retention
+from storage.db import restore_check
+from storage.db.database import Database
+from storage.db.store import Store
+from storage.engine.job_queue import StoredJobs
+from storage.engine.vault import StoredVault
+from storage.session import Session
+
+TURN = 0.0005
+"""Seconds until a busy thread gives Python's lock to another one. With the usual 0.005, long work would slow
+down all answers."""
+
+
+@dataclass(slots=True)
+class App:
+    """A running Convenor, without its platforms."""
+
+    database: Database
+    store: Store
+    engine: Engine[Session]
+    scheduler: Scheduler[Session]
+    jobs: StoredJobs
+    clock: Clock
+
+    async def start(self) -> None:
+        """Continues what a dead instance left undone."""
+        await self.jobs.recover_at_startup(self.clock.now())
+        if self.engine.registry.forgets_after is not None:
+            await self.store.write(lambda tx: retention.plan_sweep(tx, self.clock.now()))
+
+    async def serve(self) -> None:
+        """Starts, and does by itself what becomes due."""
+        await self.start()
+        self.store.on_promise = self.scheduler.wake
+        self.store.listen()
+        self.engine.patience = delivery_status.PATIENCE
+        await self.scheduler.start()
+
+    async def ready(self) -> str:
+        """What is wrong with the database. Empty: nothing."""
+        try:
+            await self.store.read(lambda tx: None)
+        except Unavailable as trouble:
+            return str(trouble)
+        return ""
+
+    async def right_time(self) -> str:
+        """What is wrong with the clock. Empty: nothing."""
+        return f"The clock leapt by {leap}. Set it right." if (leap := self.clock.leap) else ""
+
+    async def delivers(self) -> str:
+        """Which platforms take no messages, and why. Empty: all do."""
+        away = await self.store.read(lambda tx: tx.outages())
+        return " ".join(
+            f"{each.platform} takes no messages since {each.since:%H:%M} UTC: {each.why}." for each in away
+        )
+
+    async def close(self) -> None:
+        """Finishes what was accepted, and closes the database."""
+        await self.scheduler.stop()
+        self.store.close()
+        self.database.release()
+
+
+def build(
+    url: str,
+    gateways: Mapping[str, Gateway],
+    *,
+    clock: Clock | None = None,
+    key: Callable[[], str] = new_key,
+    card_rest: timedelta = CARD_EDIT_INTERVAL,
+    web: Web | None = None,
+    restores: bool = False,
+    has_budgets: bool = True,
+    forgets_after: timedelta | None = None,
+) -> App:
+    """Opens the database, and makes its tables if it is empty. `gateways` by platform; `web`: our pages. Only with
+    `restores` it may be a copy. Without budgets people can do everything as often as they like. Raises
+    StorageTrouble."""
+    clock, features = clock or SystemClock(), all_features()
+    database = Database(url)
+    database.take()
+    try:
+        database.prepare()
+        if features != FEATURES:
+            database.add_outside_tables()
+        if not restores:
+            restore_check.refuse(database)
+        store = Store(database)
+    except BaseException:
+        database.release()
+        raise
+    registry = Registry(features, web, has_budgets=has_budgets, forgets_after=forgets_after)
+    engine = Engine(registry, store, clock, key)
+    jobs = StoredJobs(store)
+    dispatcher = OutboxDispatcher(registry, store, jobs, gateways, clock, card_rest)
+    scheduler = Scheduler(engine, dispatcher, jobs, clock)
+    return App(database, store, engine, scheduler, jobs, clock)
+
+
+# Platforms
+
+
+def platforms(settings: Settings, clock: Clock) -> tuple[Platform[Session], ...]:
+    """The configured platforms, and those of other packages. The others are not loaded. Raises SettingsError."""
+    made: list[Platform[Session]] = []
+    if "Slack" in settings.platforms:
+        from adapters.slack.platform import SlackPlatform
+
+        made.append(SlackPlatform(settings, commands(), clock))
+    if "Discord" in settings.platforms:
+        from adapters.discord.platform import DiscordPlatform
+
+        made.append(DiscordPlatform(settings, commands(), clock))
+    return (*made, *outside_platforms(settings, commands(), clock))
+
+
+def manifest(name: str, settings: Settings, mode: str | None) -> str:
+    """What a platform must know about our commands. Raises SettingsError."""
+    if name == "slack":
+        from adapters.slack.manifest import Mode
+        from adapters.slack.manifest import manifest as of_slack
+
+        return of_slack(commands(), settings, Mode(mode) if mode else None)
+    if name == "discord":
+        from adapters.discord.manifest import manifest as of_discord
+
+        return of_discord(commands())
+    raise SettingsError(f"There is no manifest for {name}. There are those for: slack, discord")
+
+
+def commands() -> Mapping[str, Spec]:
+    """All commands by path."""
+    return {path: spec_of(handler.command) for path, handler in Registry(all_features()).commands.items()}
+
+
+async def run(settings: Settings, url: str, say: Callable[[str], None], greet: Callable[[str], None]) -> None:
+    """Serves all configured platforms until it is cancelled. If one ends, the others go on. `say` tells the
+    operator what is wrong, `greet` where its pages are. Raises StorageTrouble, and SettingsError when no platform
+    is left."""
+    from adapters.web.http.server import Server, for_operators
+    from adapters.web.platform import WebPlatform
+    from adapters.webhooks.alerts import alert
+
+    for half in settings.halves:
+        say(half)
+    clock = SystemClock()
+    served = platforms(settings, clock)
+    web: WebPlatform[Session] = WebPlatform(settings, clock)
+    gateways = {platform.name: platform.gateway for platform in (*served, web)}
+    has_pages = bool(settings.web_url or settings.mails)
+    app = build(
+        url, {**gateways, webhooks.PLATFORM: web.webhooks}, clock=clock, web=web.links if has_pages else None,
+        forgets_after=settings.forget,
+    )  # fmt: skip
+    is_https = web.links.url.startswith("https://")
+    server = Server(
+        settings.web_host, settings.web_port, settings.trusted_proxy, is_https=is_https, is_starting=True
+    )
+    secret = settings.secret_key.get_secret_value() if settings.secret_key else None
+    services = Services(
+        engine=app.engine, vault=StoredVault(app.store, secret), clock=clock, serve=server.serve,
+        report=server.ready.__setitem__,
+    )  # fmt: skip
+    server.ready["database"] = app.ready
+    server.ready["clock"] = app.right_time
+    server.ready["messages"] = app.delivers
+    address = settings.alert_url.get_secret_value() if settings.alert_url else ""
+    watch = Watch(
+        app.engine, clock, frozenset(gateways), partial(alert, address) if address else None, web.set_aside
+    )
+    token = settings.metrics_token.get_secret_value() if settings.metrics_token else ""
+    server.serve("GET", "/metrics", for_operators(watch.metrics, token))
+    tasks: set[asyncio.Task[None]] = set()
+    watching: asyncio.Task[None] | None = None
+    try:
+        await server.start()
+        await app.serve()
+        watching = asyncio.create_task(watch.run())
+        sys.setswitchinterval(TURN)
+        gc.freeze()  # The platforms are loaded now, too: nobody has to wait while Python looks through them.
+        tasks = {asyncio.create_task(platform.run(services), name=platform.name) for platform in served}
+        pages = asyncio.create_task(web.run(services), name=web.name)
+        # The web platform adds its routes before it first waits, and callbacks run in the order of scheduling.
+        asyncio.get_running_loop().call_soon(server.finish_starting)
+        if greeting := await web.greeting(services):
+            greet(greeting)
+        # The web alone keeps us running only if there is e-mail.
+        needed = {*tasks, pages} if settings.smtp_url else tasks
+        tasks = {*tasks, pages}
+        await _until_none_is_left(needed, tasks, say)
+    finally:
+        if watching is not None:
+            watching.cancel()
+        # First we finish posts, then requests. Both need the database.
+        await app.scheduler.stop()
+        for task in tasks:
+            task.cancel()
+        await asyncio.gather(*tasks, return_exceptions=True)
+        await server.stop()
+        await app.close()
+
+
+async def _until_none_is_left(
+    needed: set[asyncio.Task[None]], running: set[asyncio.Task[None]], say: Callable[[str], None]
+) -> None:
+    left = needed
+    while left:
+        done, running = await asyncio.wait(running, return_when=asyncio.FIRST_COMPLETED)
+        left = left & running
+        for task in done:
+            fault = task.exception()
+            if not isinstance(fault, SettingsError) or not left:
+                task.result()
+            say(f"{task.get_name()}: {fault}")
+
+
+# The playground
+
+
+def fresh(folder: Path) -> Callable[[Mapping[str, Gateway], Clock], App]:
+    """Returns a function that empties the folder and builds on a new database. Keys and draws are the same
+    each time, so the tour can name people."""
+
+    def made(gateways: Mapping[str, Gateway], clock: Clock) -> App:
+        for file in folder.iterdir():
+            file.unlink()
+        keys, url = count(), f"sqlite:///{folder / 'play.db'}"
+        return build(url, gateways, clock=clock, key=lambda: f"play{next(keys):018}", card_rest=timedelta(0))
+
+    return made
+
+
+async def play_in_browser(folder: Path, port: int, opened: Callable[[str], None]) -> None:
+    """Serves the playground to this machine until it is cancelled. Calls `opened` with its address. Raises
+    SettingsError."""
+    from adapters.web.http.server import Server
+    from adapters.web.playground.routes import Playground
+
+    now = SystemClock().now()
+    monday = (now - timedelta(days=now.weekday())).replace(hour=10, minute=0, second=0, microsecond=0)
+    address = f"http://127.0.0.1:{port}"
+    server, playground = Server("127.0.0.1", port), Playground(fresh(folder), monday, address)
+    await playground.open()
+    try:
+        await server.start()
+        playground.serve(server.serve)
+        opened(address)
+        await asyncio.Event().wait()
+    finally:
+        await playground.close()
+        await server.stop()

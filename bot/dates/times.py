@@ -1,0 +1,103 @@
+"""What hour: "15:00", "3 pm", "15 h 30", "noon", "half past 5", "9" in the evening."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from datetime import timedelta
+from typing import Final
+
+from bot.dates.tokenizer import MONTH, groups
+from bot.frozen import frozen
+
+END_OF_DAY: Final = timedelta(hours=23, minutes=59)
+_HALF_DAY: Final = timedelta(hours=12)
+_DAY: Final = timedelta(days=1)
+
+PARTS: Final = {"morning": (0, 9, 12), "afternoon": (12, 14, 18), "evening": (17, 18, 24)}
+"""The hours at which a part of the day begins, is usually meant, and ends."""
+_NAMES: Final = {"noon": (12,), "midnight": (0, 24), "cob": (17,)}
+
+_NO_DATE: Final = rf"(?! (?:of )?{MONTH}\b(?! (?:the )?#?\d\d?\b))"
+"""The number does not belong to a month, though "5 march 15th" is an hour and a date."""
+_MINUTES: Final = rf"(?: (?P<minutes>\d\d?)(?: min|(?<=\d\d){_NO_DATE}|$)| minus (?P<less>\d\d?))?"
+HOURS: Final = (
+    r"(?:at )?(?P<clock>\d\d?[:.]\d\d(?::\d\d(?:\.\d+)?)?)(?: (?P<half>[ap]m))?(?: (?:h|hour|oclock)\b)?",
+    r"(?:at )?(?P<clock>\d{3,4}) (?P<half>[ap]m)",
+    r"at (?P<clock>\d{4})",
+    r"(?:at )?(?P<whole>\d\d?) (?P<half>[ap]m)",
+    rf"(?:at )?(?P<whole>\d\d?) h(?P<h>){_MINUTES}(?: (?P<half>[ap]m))?",
+    r"(?:at )?(?:(?P<minutes>\d\d?) past|(?P<less>\d\d?) less) (?P<whole>\d\d?)(?: (?P<half>[ap]m))?",
+    r"(?:at )?(?P<whole>\d\d?) oclock(?: (?P<half>[ap]m))?",
+    r"(?:at )?(?P<whole>\d\d?) (?P<minutes>[0-5]\d) (?P<half>[ap]m)",  # "three thirty pm"
+    rf"(?:at |(?<=[a-z] ))(?P<whole>\d\d?) (?P<minutes>[1-5][05])(?= |$){_NO_DATE}",  # "tomorrow three thirty"
+    rf"at (?P<whole>\d\d?){_NO_DATE}",
+    rf"(?:at )?(?P<name>noon|midnight) (?:plus )?(?P<minutes>\d\d|half)(?= |$){_NO_DATE}",
+    r"(?:at )?(?P<name>noon|midnight|cob)(?: minus (?P<less>\d\d?))?",
+)
+"""Every way to state an hour, in terms of the grammar."""
+HOUR_GROUPS: Final = groups(HOURS)
+
+
+@frozen
+class Hour:
+    """A time of day, since midnight. Several when it is not clear which."""
+
+    times: tuple[timedelta, ...]
+    twelve: bool = False
+    """Whether it may have been meant on the twelve-hour clock."""
+
+    def within(self, part: str) -> tuple[timedelta, ...]:
+        """Those of its times that lie in that part of the day: nine in the evening is 21:00."""
+        least, _, most = (timedelta(hours=hour) for hour in PARTS[part])
+        shifts = (timedelta(0), _HALF_DAY, -_HALF_DAY) if self.twelve else (timedelta(0),)
+        shifted = (time + shift for time in self.times for shift in shifts)
+        return tuple(dict.fromkeys(time for time in shifted if least <= time <= most))
+
+
+def stated(given: Mapping[str, str]) -> Hour | None:
+    """The hour that the groups of one of `HOURS` state; None when there is no such hour."""
+    minutes = given.get("minutes", "0").replace("half", "30")
+    off = timedelta(minutes=int(minutes) - int(given.get("less", "0")))
+    if abs(off) >= timedelta(hours=1):
+        return None
+    if name := given.get("name"):
+        return Hour(tuple(timedelta(hours=hour) + off for hour in _NAMES[name]))
+    figures = given.get("clock") or given["whole"]
+    time = _on_clock(figures) if "clock" in given else timedelta(hours=int(figures))
+    if time is None or time > _DAY:
+        return None
+    if half := given.get("half"):
+        if not timedelta(hours=1) <= time < timedelta(hours=13):
+            return None
+        return Hour((time % _HALF_DAY + (_HALF_DAY if half == "pm" else timedelta(0)) + off,))
+    leading_zero = figures.startswith("0")
+    if not timedelta(0) <= time + off <= _DAY or (time == _DAY and given.keys().isdisjoint({"clock", "h"})):
+        return None
+    if "clock" in given or "h" in given or leading_zero:
+        # "5:30" and "2h" are common twice. "2:30" is written of the night in which clocks change.
+        earliest = timedelta(hours=1 if "h" in given else 3)
+        may_be_later = not leading_zero and earliest <= time < timedelta(hours=7)
+        times = (time + off, time + off + _HALF_DAY) if may_be_later else (time + off,)
+        return Hour(times, twelve=not leading_zero and time < timedelta(hours=13))
+    return Hour(tuple(each + off for each in _bare(int(figures))), twelve=True)
+
+
+def _bare(hour: int) -> tuple[timedelta, ...]:
+    """What a bare number means. Nobody means the small hours, and seven is common twice."""
+    time = timedelta(hours=hour)
+    if 1 <= hour <= 6:
+        return (time + _HALF_DAY,)
+    return (time, time + _HALF_DAY) if hour == 7 else (time,)
+
+
+def _on_clock(figures: str) -> timedelta | None:
+    """The time that figures show: "17:30", "9.30", "530"; the day ends with 24:00."""
+    if figures.isdigit():
+        figures = f"{figures[:-2]}:{figures[-2:]}"
+    hour, minute, *rest = re.split(r"[:.]", figures)
+    second = int(rest[0]) if rest else 0
+    fraction = int(rest[1].ljust(6, "0")) if len(rest) > 1 else 0
+    if int(minute) > 59 or second > 59:
+        return None
+    return timedelta(hours=int(hour), minutes=int(minute), seconds=second, microseconds=fraction)

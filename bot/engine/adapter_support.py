@@ -1,0 +1,103 @@
+"""What chat adapters need from the engine besides an answer: autocompletion, user groups and paging.
+
+None of these functions raises. If one fails, the user merely goes without the convenience.
+"""
+
+from __future__ import annotations
+
+import logging
+from dataclasses import replace
+
+from bot.addresses import AccountRef
+from bot.engine import drafts
+from bot.engine.dispatcher import Engine
+from bot.engine.forms import allowed_suggestions
+from bot.errors import Refusal
+from bot.framework.buttons import YES
+from bot.framework.commands import Person
+from bot.framework.permissions import check_rights
+from bot.models.interactions import Choices, Door, Request, as_typed
+from bot.parse.parser import PreparedCommand
+from bot.parse.values import check_letters, clean_prefix
+from bot.ports import T, Unavailable
+
+log = logging.getLogger(__name__)
+
+
+async def suggest_values(engine: Engine[T], request: Request, param_name: str, prefix: str) -> Choices:
+    """Suggest values for a parameter that is being typed. There are none if the caller may not use the command."""
+    signature = engine.specs.get(request.path)
+    if signature is None or param_name not in signature.by_name:
+        return Choices(())
+
+    def suggest(tx: T) -> Choices:
+        ctx = engine.call(tx, request, request.given)
+        return Choices(
+            tuple(allowed_suggestions(ctx, signature, signature.by_name[param_name], clean_prefix(prefix)))
+        )
+
+    try:
+        check_letters(request)
+        async with engine.user_queue.of(request.who):
+            return await engine.store.read(suggest)
+    except Refusal:
+        return Choices(())
+    except Exception:
+        log.exception("no suggestions for %s", request.path, extra={"action": "suggest_failed"})
+        return Choices(())
+
+
+async def list_user_groups(engine: Engine[T], request: Request) -> tuple[str, ...]:
+    """List the user groups and roles that a permitted request names, so that the adapter can fetch their members."""
+    text = (request.path or request.line).casefold()
+    # Parsing every request twice would be slow, and only a few commands accept a user group.
+    if request.path != YES and not any(
+        all(word in text for word in path) for path in engine.parser.user_group_paths
+    ):
+        return ()
+    try:
+        if request.door is Door.FORM and not request.draft:
+            request = replace(request, given=as_typed(request.given))
+        prepared = await engine.parse_request(request)
+        names = _list_possible_user_groups(prepared)
+        if names:
+            signature, arguments = prepared.signature, prepared.arguments
+            await engine.store.read(
+                lambda tx: check_rights(engine.call(tx, prepared.request, arguments), signature, arguments)
+            )
+    except (Refusal, Unavailable):
+        return ()  # The engine reports it when it handles the request.
+    return names
+
+
+def _list_possible_user_groups(prepared: PreparedCommand[T]) -> tuple[str, ...]:
+    names: list[str] = []
+    for param in prepared.signature.params:
+        if param.takes_user_group:
+            value = prepared.values.get(param.attribute, ())
+            words = (value,) if isinstance(value, str) else value
+            is_single_name = isinstance(param.kind, Person) and len(words) == 1
+            names += [word for word in words if is_single_name or word.startswith("@")]
+    return tuple(names)
+
+
+async def save_paged_request(engine: Engine[T], request: Request) -> str:
+    """Save a read-only request whose reply has several pages, so that a button can repeat it for the next page.
+
+    Returns:
+        The key of the draft, or "" if the request must not be repeated.
+    """
+    try:
+        prepared = await engine.parse_request(request)
+        if not prepared.signature.command.reads or not isinstance(request.who, AccountRef):
+            return ""
+        return await engine.store.write(
+            lambda tx: drafts.keep(
+                engine.call(tx, prepared.request, {}), prepared.signature, prepared.arguments
+            )
+        )
+    except Refusal:
+        return ""
+    except Exception:
+        log.exception("draft not kept", extra={"action": "draft_not_kept"})
+        return ""

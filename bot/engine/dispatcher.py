@@ -1,0 +1,335 @@
+"""The command engine. Everything that a user can do is a command, and every command takes the same five steps:
+
+1. `parse_request`: a line, a button click or a form submission becomes a command with arguments.
+2. `resolve_entity`: an omitted id is supplied.
+3. `prompt_user`: a menu, a confirmation or a form asks for whatever is still open. The request ends there.
+4. `execute_command`: one transaction checks permissions, resolves the arguments and calls the handler.
+5. `build_reply`: after the commit or the rollback, the result becomes the reply.
+
+Every step that reads the database checks permissions, so no form opens for a user who may not submit it.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import logging
+from collections import Counter
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import replace
+from datetime import timedelta
+from functools import partial
+from typing import Final, Generic
+
+from bot.addresses import AccountRef
+from bot.blocks import Paragraph
+from bot.engine import auto_join, delivery_status, drafts, prompts
+from bot.engine.entity_finder import find_omitted_lookup, infer_id
+from bot.engine.execution import execute_once, sync_membership
+from bot.engine.forms import only_lacks_values
+from bot.engine.profile_sync import Presence
+from bot.engine.user_queue import Turns
+from bot.errors import Fault, Refusal, SeatNeeded, WindowNeeded
+from bot.framework import error_replies
+from bot.framework.buttons import EDIT, NO, YES, details_button
+from bot.framework.feature import Call, Registry
+from bot.framework.pagination import MORE
+from bot.framework.signature import GROUP
+from bot.i18n import Text
+from bot.i18n.catalog import known_language
+from bot.models.auth import AuthLevel
+from bot.models.interactions import Answer, Door, Form, Reader, Reply, Request
+from bot.models.members import Person, reader_of
+from bot.parse.parser import CommandParser, PreparedCommand
+from bot.parse.values import check_letters, group_meant
+from bot.ports import Clock, Post, Store, T, Unavailable, Unsure
+
+log = logging.getLogger(__name__)
+
+ENGINE_PATHS: Final = frozenset((EDIT, MORE, YES, NO))
+"""The paths of buttons that continue or abandon a draft instead of naming a command."""
+_LONG_LINE_LENGTH: Final = 500
+"""Characters. Longer lines are parsed in a thread, so that other users do not wait for them."""
+
+Result = tuple[Reply, Sequence[Post]]
+"""A handler's reply, and the messages that it added to the outbox."""
+
+
+class Engine(Generic[T]):
+    """The dispatcher that adapters and jobs send their requests to.
+
+    Args:
+        registry: The features and their commands.
+        store: The database.
+        clock: The only source of time.
+        key: Generates unguessable keys and salts.
+        chance: Generates the seeds of public draws. Defaults to `key`.
+    """
+
+    def __init__(
+        self,
+        registry: Registry[T],
+        store: Store[T],
+        clock: Clock,
+        key: Callable[[], str],
+        chance: Callable[[], str] | None = None,
+    ) -> None:
+        self.registry = registry
+        self.store = store
+        self._clock = clock
+        self._make_key = key
+        self._make_seed = chance or key
+        self.parser = CommandParser(registry)
+        self.specs = self.parser.signatures
+        self.user_queue = Turns()
+        self.presence = Presence(store, self.call)
+        self.answered: Counter[tuple[str, str]] = Counter()
+        """The number of requests since the start, by command path and outcome."""
+        self.patience = timedelta(0)
+        """How long a reply may wait to learn whether its messages were delivered."""
+
+    async def handle(self, request: Request) -> Answer:
+        """Answer a request. It never raises: every error becomes a reply."""
+        async with self.user_queue.of(request.who):
+            try:
+                if request.path == NO:
+                    reader = await self._get_reader(request)
+                    return Reply((Paragraph(Text("Nothing was changed.")),), reader=reader)
+                return await self.run_command(await self.parse_request(request))
+            except Exception as error:  # noqa: BLE001 - an error must end only this request
+                return await self._report_error(error, request, request.path)
+
+    async def run_command(self, prepared: PreparedCommand[T]) -> Answer:
+        """Take a parsed command through steps 2 to 5, keeping the caller's profile up to date. It never raises."""
+        try:
+            if not prepared.is_card_click:
+                await self.presence.before(prepared)
+            answer = await self._run_steps(prepared)
+            if isinstance(answer, Reply) and answer.why and await self.presence.after_refusal(prepared):
+                answer = await self._run_steps(prepared)
+        except Exception as error:  # noqa: BLE001 - an error must end only this request
+            answer = await self._report_error(error, prepared.request, prepared.signature.path)
+        outcome = "window" if isinstance(answer, Form) else answer.why or "done"
+        self.answered[prepared.signature.path, str(outcome)] += 1
+        return answer
+
+    async def _run_steps(self, prepared: PreparedCommand[T]) -> Answer:
+        result: Result | Refusal | WindowNeeded
+        try:
+            if prompts.has_overview(prepared) and (overview := await self._show_overview(prepared)):
+                return overview
+            prepared = await self.resolve_entity(prepared)
+            if prompt := await self.prompt_user(prepared):
+                return prompt
+            result = await self.execute_command(prepared)
+        except (Refusal, WindowNeeded) as interruption:
+            result = interruption
+        return await self.build_reply(prepared, result)
+
+    # The five steps
+
+    async def parse_request(self, request: Request) -> PreparedCommand[T]:
+        """Step 1: parse a request, together with the draft that it continues.
+
+        Raises:
+            Refusal: The request names no command, or its draft has expired.
+        """
+        check_letters(request)
+        path = request.path
+        if path in ENGINE_PATHS or request.draft:
+            request = await drafts.restore_request(self.store, request, self._clock.now())
+        if request.door is not Door.PRESS and not self.parser.languages.are_known(request):
+            await self._get_reader(request)  # This teaches the parser the caller's languages.
+        if len(request.line) < _LONG_LINE_LENGTH:
+            prepared = self.parser.parse(request)
+        else:
+            prepared = await asyncio.to_thread(self.parser.parse, request)
+        if path == MORE and not prepared.signature.command.reads:
+            raise drafts.too_old(path)
+        return replace(prepared, wants_form=True) if path == EDIT else prepared
+
+    async def resolve_entity(self, prepared: PreparedCommand[T]) -> PreparedCommand[T]:
+        """Step 2: supply an omitted id, or list the candidates for it.
+
+        Raises:
+            Refusal: No entity is possible.
+        """
+        lookup = find_omitted_lookup(self.registry, prepared)
+        if lookup is None:
+            return prepared
+        return await self.store.read(
+            lambda tx: infer_id(self._make_prompt_context(tx, prepared), prepared, lookup)
+        )
+
+    async def prompt_user(self, prepared: PreparedCommand[T]) -> Answer | None:
+        """Step 3: return the prompt that the command needs, or None if it can be executed.
+
+        Raises:
+            Refusal: The command would be refused whatever the user answered.
+        """
+        if not (prepared.candidates or prepared.needs_confirmation or prepared.needs_form):
+            return None
+
+        def ask(tx: T) -> Answer | None:
+            make_context = partial(self._make_prompt_context, tx, prepared)
+            if prepared.candidates:
+                return prompts.ask_which_entity(make_context(), prepared)
+            if prepared.needs_confirmation:
+                return prompts.ask_confirmation(make_context(), prepared, self.specs)
+            return prompts.ask_with_form(sync_membership(make_context), prepared)
+
+        return await self.store.write(ask, lane=str(prepared.request.where.home))
+
+    async def execute_command(self, prepared: PreparedCommand[T]) -> Result:
+        """Step 4: execute the command in one transaction.
+
+        Raises:
+            Refusal: The command was refused, and nothing was changed.
+            WindowNeeded: The handler needs more input.
+        """
+        request, command = prepared.request, prepared.signature.command
+
+        def execute(tx: T) -> Result:
+            return execute_once(tx, prepared, partial(self.call, tx, request, prepared.arguments))
+
+        if command.reads:
+            return await self.store.read(execute, long=command.long)
+        result = await self.store.write(execute, lane=str(request.where.home), long=command.long)
+        if "language" in prepared.signature.by_name:
+            self.parser.languages.forget()
+        return result
+
+    async def build_reply(
+        self, prepared: PreparedCommand[T], result: Result | Refusal | WindowNeeded
+    ) -> Answer:
+        """Step 5: turn the result of the other steps into the answer."""
+        request = prepared.request
+        if isinstance(result, Refusal):
+            return await self._explain_refusal(prepared, result)
+        if isinstance(result, WindowNeeded):
+            own = prepared.arguments if result.path == prepared.signature.path else {}
+            form_request = replace(request, line="", path=result.path, given={**own, **result.given})
+            return await self._open_form(form_request, result.errors)
+        reply, posts = result
+        if reply.opens:  # The caller has just joined, and continues what they had begun.
+            resumed = await self.parse_request(replace(request, path=EDIT, given={"draft": reply.opens}))
+            return await self._run_steps(resumed)
+        if not posts or not isinstance(request.who, AccountRef):
+            return reply
+        if request.known.auth <= AuthLevel.WRITE_TOKEN:
+            now = self._clock.now()
+            reply = await delivery_status.with_posts(
+                reply, posts, request.who, self.store, self.registry, now
+            )
+        return await delivery_status.with_delivery(reply, posts, self.store, self._clock, self.patience)
+
+    # Forms and overviews
+
+    async def form(self, request: Request, *, keep: bool = True) -> Answer:
+        """Open a command's form without executing it. It never raises.
+
+        Args:
+            request: The command, and the arguments to fill in.
+            keep: Whether to save a draft. Without one, all arguments must come back with the form.
+        """
+        async with self.user_queue.of(request.who):
+            try:
+                check_letters(request)
+            except Refusal as refusal:
+                return await self._report_error(refusal, request, request.path)
+            return await self._open_form(request, save_draft=keep)
+
+    async def _open_form(
+        self, request: Request, errors: tuple[Fault, ...] = (), *, save_draft: bool = True
+    ) -> Answer:
+        try:
+            prepared = replace(self.parser.parse(replace(request, draft="")), errors=errors, wants_form=True)
+            if save_draft and (prompt := await self.prompt_user(prepared)):
+                return prompt
+            return await self.store.read(
+                lambda tx: prompts.make_form(self._make_prompt_context(tx, prepared), prepared)
+            )
+        except Exception as error:  # noqa: BLE001 - an error must end only this request
+            return await self._report_error(error, request, request.path)
+
+    async def _show_overview(self, prepared: PreparedCommand[T]) -> Reply | None:
+        request, arguments = prepared.request, prepared.arguments
+        return await self.store.read(
+            lambda tx: prompts.show_overview(self.call(tx, request, arguments), prepared)
+        )
+
+    # Errors
+
+    async def _explain_refusal(self, prepared: PreparedCommand[T], refusal: Refusal) -> Answer:
+        """Explain a refusal, and offer a way forward: to join, to supply what is missing, or to edit the input."""
+        request, arguments = prepared.request, prepared.arguments
+        if isinstance(refusal, SeatNeeded):
+            return await self.store.write(
+                lambda tx: auto_join.offer(self.call(tx, request, arguments), prepared, refusal)
+            )
+        reply = error_replies.refusal_reply(refusal, await self._get_reader(request))
+        try:
+            if request.door is Door.PRESS and only_lacks_values(prepared.signature, arguments, refusal):
+                return (
+                    await self.prompt_user(replace(prepared, errors=refusal.faults, wants_form=True)) or reply
+                )
+            if prompts.can_be_corrected(reply, prepared):
+                fresh = replace(request, draft="")
+                return await self.store.write(
+                    lambda tx: prompts.offer_corrections(self.call(tx, fresh, {}), reply, prepared)
+                )
+        except Exception:  # The refusal is still worth sending without its buttons.
+            log.exception("draft not kept", extra={"action": "draft_not_kept"})
+        return reply
+
+    async def _report_error(self, error: Exception, request: Request, path: str) -> Reply:
+        """Turn an exception into a reply. A bug is logged under a reference that the user can quote."""
+        if isinstance(error, Refusal):
+            return error_replies.refusal_reply(error, await self._get_reader(request))
+        if isinstance(error, Unavailable):
+            log.error("store unavailable: %s", error, extra={"action": "store_unavailable"})
+            reader = Reader(known_language(request.known.locale) or "en")
+            if isinstance(error, Unsure):
+                return error_replies.unsure_reply(reader, details_button(self.specs, request, path))
+            return error_replies.busy_reply(reader, error)
+        reference = error_replies.reference_of(self._make_key())
+        log.error("fault in %s, reference %s", path, reference, exc_info=error, extra={"action": "fault"})
+        return error_replies.fault_reply(reference, await self._get_reader(request))
+
+    # Contexts
+
+    def call(self, tx: T, request: Request, arguments: Mapping[str, str]) -> Call[T]:
+        """Make the context that handlers receive: the caller, the group, the time and the locale."""
+        account = request.who if isinstance(request.who, AccountRef) else None
+        stored = tx.context(
+            account, request.where, group_meant(request, arguments.get(GROUP, "")), request.id
+        )
+        person, group = stored.person or Person(None, request.known.name), stored.group
+        # An audit entry must never be older than its predecessor, even if the clock was set back.
+        now = self._clock.now() if group is None else max(self._clock.now(), tx.last_at(group))
+        reader = reader_of(person, group, now, request.known)
+        if request.door is not Door.PRESS:
+            self.parser.languages.note(request, reader.language, group.language if group else "en")
+        return Call(
+            tx=tx,
+            at=now,
+            request=request,
+            person=person,
+            reader=reader,
+            key=self._make_key,
+            chance=self._make_seed,
+            registry=self.registry,
+            group_or_none=group,
+            seat_or_none=stored.seat.at(now) if stored.seat else None,
+        )
+
+    def _make_prompt_context(self, tx: T, prepared: PreparedCommand[T]) -> Call[T]:
+        """Make a context whose request has the parsed arguments, because they determine what is offered."""
+        return self.call(tx, replace(prepared.request, given=prepared.arguments), prepared.arguments)
+
+    async def _get_reader(self, request: Request) -> Reader:
+        """Return the caller's locale, or English if the database cannot be read."""
+        try:
+            return await self.store.read(lambda tx: self.call(tx, request, {}).reader)
+        except Exception:
+            log.exception("reader unknown", extra={"action": "reader_unknown"})
+            return Reader()

@@ -1,0 +1,203 @@
+"""Drafts: what was typed or chosen before a form, a question or the next page. And the last step, for typed `undo`."""
+
+from __future__ import annotations
+
+import json
+from collections import ChainMap
+from collections.abc import Collection, Iterable, Mapping, MutableMapping
+from dataclasses import replace
+from datetime import datetime
+from functools import lru_cache
+from typing import Any, Final, cast
+from urllib.parse import quote
+
+from bot.addresses import AccountRef
+from bot.blocks import Block, Button, Buttons
+from bot.errors import Refusal, Why
+from bot.framework.buttons import EDIT, YES
+from bot.framework.commands import Line, Lines
+from bot.framework.feature import ButtonPressed, Call
+from bot.framework.member_events import ProfileSeen
+from bot.framework.pagination import MORE
+from bot.framework.signature import UNDO, Spec
+from bot.i18n import Text
+from bot.models.interactions import Door, PlatformFacts, Reply, Request, as_typed
+from bot.models.members import has_changed
+from bot.parse.values import KEY_MARK
+from bot.ports import Draft, Store, T
+from bot.rendering.reply_json import pack_reply, unpack_reply
+
+_LINK: Final = f"{KEY_MARK}link"
+"""The link to the message that the command is about. The form does not send it back."""
+
+_MENTIONED: Final = f"{KEY_MARK}mentioned"
+"""The accounts that are mentioned. The form does not send them back."""
+
+_CARRIED: Final = 40
+"""Characters that a button has room for, beside the key of a draft."""
+
+
+def too_old(path: str) -> Refusal:
+    """There is no such draft of theirs any more. `path`: what they pressed."""
+    if path == MORE:
+        text = Text("This answer is too old, or somebody else's. Please use the command again.")
+    else:
+        text = Text("This form is too old, or somebody else's. Please start the command again.")
+    return Refusal(text, Why.NOT_FOUND)
+
+
+def keep(call: Call[T], spec: Spec, given: Mapping[str, str], carries: Iterable[tuple[str, str]] = ()) -> str:
+    """Writes a draft of what was given so far, and of what its window `carries`; returns its key."""
+    key = call.request.draft or call.key()
+    values = draft_values(call.request, spec, given) | dict(carries)
+    call.tx.keep_draft(key, Draft(str(call.request.who), spec.path, values), call.at)
+    return key
+
+
+def draft_values(request: Request, spec: Spec, given: Mapping[str, str]) -> dict[str, str]:
+    """What a draft stores of a request. What may be secret is left out."""
+    if request.door is Door.PRESS:
+        by_key = {param.name for param in spec.params if param.is_key}
+        values = {name: KEY_MARK + value if name in by_key else value for name, value in given.items()}
+    else:
+        values = {name: value for name, value in given.items() if name not in secrets_of(spec)}
+    kinds = ((param.name, param.kind) for param in spec.params if param.name in values)
+    values |= {name: kind.stored(values[name]) for name, kind in kinds if isinstance(kind, Lines)}
+    if request.known.permalink:
+        values[_LINK] = request.known.permalink
+    if mentioned := _mentioned(request.known, values):
+        values[_MENTIONED] = mentioned
+    return values
+
+
+def secrets_of(spec: Spec) -> Collection[str]:
+    """The names of the parameters that may be secret."""
+    return {param.name for param in spec.params if isinstance(param.kind, Line) and not param.kind.keep}
+
+
+def has_secrets(signature: Spec) -> bool:
+    """Return whether some input of the command must never be stored in a draft."""
+    kinds = (param.kind for param in signature.params)
+    return bool(secrets_of(signature)) or any(
+        isinstance(kind, Lines) and kind.stored is not str for kind in kinds
+    )
+
+
+def secret_values(spec: Spec, given: Mapping[str, str]) -> tuple[tuple[str, str], ...]:
+    """What may be secret is on the button, not in the draft. What is too long for it is asked for again."""
+    secret = [(name, value) for name, value in given.items() if name in secrets_of(spec)]
+    return tuple((name, value) for name, value in secret if len(quote(value)) <= _CARRIED)
+
+
+def _mentioned(known: PlatformFacts, values: Mapping[str, str]) -> str:
+    """Each mention in these values, whom it means, and what the platform said of them."""
+    mentions = [
+        [
+            word,
+            str(account),
+            known.names.get(account, ""),
+            account in known.bots,
+            account in known.deactivated,
+        ]
+        for word, account in known.mentions.items()
+        if any(word in value for value in values.values())
+    ]
+    return json.dumps(mentions) if mentions else ""
+
+
+def _remembered(known: PlatformFacts, mentioned: str) -> PlatformFacts:
+    """The form may mention others besides."""
+    kept = json.loads(mentioned or "[]")
+    people: list[tuple[Any, ...]] = [(word, AccountRef.parse(ref), *more) for word, ref, *more in kept]
+    if not people:
+        return known
+    own = cast(MutableMapping[str, AccountRef], known.mentions)
+    return replace(
+        known,
+        mentions=ChainMap(own, {word: account for word, account, *_ in people}),
+        names={account: name for _, account, name, *_ in people if name} | dict(known.names),
+        bots=known.bots | {account for _, account, _, bot, _ in people if bot},
+        deactivated=known.deactivated | {account for _, account, _, _, gone in people if gone},
+    )
+
+
+async def restore_request(store: Store[T], request: Request, now: datetime) -> Request:
+    """Return the request that a form submission or a draft's button continues.
+
+    Raises:
+        Refusal: The draft has expired or belongs to another user.
+    """
+    key = request.draft or request.given.get("draft", "")
+    draft = await store.read(lambda tx: tx.draft(key, str(request.who), now))
+    if draft is None:
+        raise too_old(request.path)
+    return reopened(request, draft, key) if request.path in (EDIT, MORE, YES) else continued(request, draft)
+
+
+def continued(request: Request, draft: Draft) -> Request:
+    """The form that was sent, with the values of its draft."""
+    given = {**draft.given, **as_typed(request.given)}
+    link = given.pop(_LINK, request.known.permalink)
+    known = replace(_remembered(request.known, given.pop(_MENTIONED, "")), permalink=link)
+    return replace(request, path=draft.path, given=given, known=known)
+
+
+def reopened(request: Request, draft: Draft, key: str) -> Request:
+    """The request in a draft, with the values of the button that was pressed."""
+    added = {name: value for name, value in request.given.items() if name != "draft"}
+    if request.path == MORE:  # What it adds is the page of the message, not for the command.
+        added = {}
+    return continued(replace(request, given=added, draft=key, door=Door.FORM), draft)
+
+
+def _undo_in(blocks: Iterable[Block]) -> Button | None:
+    """The button of the opposite command."""
+    for block in blocks:
+        if isinstance(block, Buttons):
+            for button in block.buttons:
+                if (UNDO, "yes") in button.values:
+                    return button
+    return None
+
+
+@lru_cache(maxsize=64)  # All who vote on a poll have the same one.
+def _step(back: Button | None) -> str:
+    return pack_reply(Reply((Buttons((back,) if back else ()),)))
+
+
+def keep_undo(call: Call[T], reply: Reply) -> None:
+    """Stores how the last step can be undone. A step without Undo replaces the one before, too."""
+    step = _step(_undo_in(reply.blocks) or reply.otherwise)
+    account = str(call.account)
+    key = _undo_key(account, call.group_or_none.id if call.group_or_none else 0)
+    call.tx.keep_draft(key, Draft(account, "undo", {"step": step}), call.at)
+
+
+def last_undo(call: Call[T], group_ids: Iterable[int]) -> tuple[Button, ...] | None:
+    """The button that takes back what the person did last in these groups, if it has one; 0 is outside of all groups.
+    None: they did nothing lately. Of two steps at the same moment, the one in the first group is the last."""
+    account = str(call.account)
+    keys = [_undo_key(account, group_id) for group_id in group_ids]
+    drafts = [draft for key in keys if (draft := call.tx.draft(key, account, call.at))]
+    if not drafts:
+        return None
+    last = max(drafts, key=lambda draft: draft.at or call.at)
+    (block,) = unpack_reply(last.given["step"]).blocks
+    assert isinstance(block, Buttons)
+    return block.buttons
+
+
+def _undo_key(account: str, group_id: int) -> str:
+    return f"undo {account} {group_id}"
+
+
+def remember(call: Call[T], reply: Reply) -> None:
+    """Stores the answer to what was changed, for a request that comes again, and how to undo it."""
+    request = call.request
+    if isinstance(request.who, AccountRef) and has_changed(request.who, call.person, request.known):
+        call.emit(ProfileSeen(request.who))
+    call.tx.remember(request.id, call.at, pack_reply(reply))
+    if request.where.is_private and request.door in (Door.PRESS, Door.FORM):
+        call.emit(ButtonPressed(reply))
+    if isinstance(request.who, AccountRef) and not reply.is_farewell:
+        keep_undo(call, reply)

@@ -1,0 +1,72 @@
+"""Step 2 of the engine: an omitted id means the only possible entity, or the user picks one from a menu."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from bot.engine.forms import allowed_suggestions, group_form
+from bot.errors import Refusal
+from bot.framework.commands import Record
+from bot.framework.feature import Call, Lookup, Registry, anything
+from bot.framework.permissions import must_join
+from bot.i18n import Text
+from bot.models.interactions import Door, Suggestion
+from bot.parse.parser import PreparedCommand
+from bot.parse.values import convert
+from bot.ports import T
+
+
+def find_omitted_lookup(registry: Registry[T], prepared: PreparedCommand[T]) -> Lookup[T] | None:
+    """Return the lookup for the first missing argument, if that is a short id that was not typed."""
+    if not prepared.missing or prepared.errors or prepared.request.door not in (Door.SLASH, Door.LINE):
+        return None
+    kind = prepared.signature.by_name[prepared.missing[0]].kind
+    lookup = registry.records[kind.kind] if isinstance(kind, Record) else None
+    return lookup if lookup and lookup.letter else None
+
+
+def infer_id(ctx: Call[T], prepared: PreparedCommand[T], lookup: Lookup[T]) -> PreparedCommand[T]:
+    """Supply the omitted id if only one entity is possible, or else list the candidates.
+
+    Raises:
+        Refusal: There is no such entity, or the caller may not use the command.
+    """
+    signature = prepared.signature
+    if group_form(ctx, signature):
+        return prepared  # The form asks for the group first.
+    # In `action drop "Book the room"` the text may be meant as the action's name, and not as the reason.
+    has_text = any(signature.by_name[name].needs_quotes for name in prepared.arguments)
+    is_exact = prepared.is_exact and not (signature.command.ends and has_text)
+    candidates = _list_suitable(ctx, prepared)
+    if len(candidates) > 1:
+        return replace(prepared, is_exact=is_exact, candidates=candidates)
+    if not candidates:
+        # The command or its form can say why the most relevant entity does not qualify.
+        candidates = lookup.suggest(ctx, "", anything) if len(prepared.missing) == 1 else ()
+        is_exact &= len(candidates) == 1
+    if not candidates:
+        raise _make_nothing_to_do_error(ctx, prepared)
+    arguments = {**prepared.arguments, prepared.missing[0]: candidates[0].value}
+    values, missing, _ = convert(signature, arguments)
+    return replace(
+        prepared, arguments=arguments, values=values, missing=missing, is_exact=is_exact, has_inferred_id=True
+    )
+
+
+def _list_suitable(ctx: Call[T], prepared: PreparedCommand[T]) -> Sequence[Suggestion]:
+    """List the entities that the command applies to. Other arguments narrow them: only one poll offers "Rome"."""
+    param = prepared.signature.by_name[prepared.missing[0]]
+    for arguments in (prepared.arguments, {}):
+        attempt = replace(ctx, request=replace(ctx.request, given=arguments))
+        if candidates := allowed_suggestions(attempt, prepared.signature, param, ""):
+            return candidates
+    return ()
+
+
+def _make_nothing_to_do_error(ctx: Call[T], prepared: PreparedCommand[T]) -> Refusal:
+    command = prepared.signature.command
+    if ctx.seat_or_none is None:
+        return must_join(ctx, command)
+    title = command.title or command.about
+    return Refusal(Text("{command}: nothing here needs that from you now.", command=title))

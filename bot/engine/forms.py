@@ -1,0 +1,359 @@
+"""How are the parameters of a command asked for? With windows and suggestions."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import replace
+from functools import partial
+from typing import Any, Final, Generic
+
+from bot.dates import Ambiguous, read_moment
+from bot.errors import Fault, Refusal
+from bot.framework import visibility
+from bot.framework.commands import (
+    Choice,
+    Flag,
+    Length,
+    Line,
+    Lines,
+    Many,
+    Moment,
+    Parsed,
+    Person,
+    Record,
+    Scope,
+)
+from bot.framework.feature import Call
+from bot.framework.permissions import check_rights
+from bot.framework.signature import GROUP, Param, Spec
+from bot.frozen import frozen
+from bot.i18n import Code, Date, Text, Words, verbatim
+from bot.i18n.catalog import long_day
+from bot.models.interactions import SEND, Door, Field, Form, Input, Suggestion, parameters
+from bot.models.notifications import MAILED
+from bot.parse.resolver import resolve
+from bot.parse.schedule import which_moment
+from bot.parse.tokenizer import join_list, split_list
+from bot.parse.values import KEY_MARK, USUAL, convert
+from bot.ports import T
+from bot.rendering.formatter import on_clock
+
+MOST_FIELDS = 5
+"""Discord's limit for a window, the smallest of all platforms."""
+MOST_SUGGESTIONS = 25
+"""Discord's limit for autocomplete and for a menu."""
+MOST_TICKS = 10
+"""Slack's and Discord's limit; more are a menu."""
+MOST_RADIO = 3
+"""More are a menu: the window stays short."""
+LONGEST_VALUE = 75
+"""Characters of a choice as it is typed (Slack)."""
+_MAX_QUOTED_LENGTH: Final = 100
+DATES: Final = (
+    ("in 1 week", Text("In 1 week")),
+    ("tomorrow", Text("Tomorrow")),
+    ("in 3 days", Text("In 3 days")),
+    ("in 2 weeks", Text("In 2 weeks")),
+    ("in 1 month", Text("In 1 month")),
+)
+"""Dates that are offered while somebody types."""
+
+
+def form_of(call: Call[T], spec: Spec, given: Mapping[str, str], faults: Sequence[Fault], draft: str) -> Form:
+    """The window that asks for what a button did not choose, filled in with what is known. Its fields are in the order
+    of the declaration. If they are too many, `_Window.rank` decides."""
+    known, unread, _ = resolve(call, spec, convert(spec, given)[0])
+    wrong = {fault.field: fault.text for fault in (*unread, *faults)}
+    window = _Window(call, spec, given, known, wrong)
+    declared = [
+        *spec.form_params,
+        *(param for param in spec.params if param.name in wrong or given.get(param.name)),
+    ]
+    asked = _side_by_side(
+        param for param in dict.fromkeys(declared) if not (window.is_chosen(param) or param.kind.hidden)
+    )
+    most = None if call.request.where.platform == MAILED else MOST_FIELDS  # A page has room for all.
+    first = sorted(asked, key=window.rank)[:most]
+    left_out = {param.name for params in asked if params not in first for param in params}
+    form = replace(
+        _empty(call, spec),
+        fields=tuple(window.field(params) for params in asked if params in first),
+        draft=draft,
+        faults=tuple(faults),
+        kept=tuple(
+            (param.name, value)
+            for param in spec.params
+            if (value := given.get(param.name, "") if param.name in left_out else window.kept(param))
+        ),
+    )
+    handler = call.registry.commands[spec.path]
+    for name, guard in handler.guards.items():
+        if known.get(name) is not None:
+            guard(call, known[name])
+    if handler.window is None:
+        return form
+    if not call.is_typed:  # The values of a submitted form have been seen already.
+        return handler.window(call, known, form)
+    typed = [field for field in form.fields if field.value and any(map(given.get, parameters(field.name)))]
+    return _restore_fields(handler.window(call, known, form), typed, most)
+
+
+def _restore_fields(form: Form, typed: Sequence[Field], max_fields: int | None) -> Form:
+    """Add the fields with typed values that a handler's own form left out, because the draft would submit them unseen.
+
+    If there is no room for a field, its value is quoted in a message.
+    """
+    shown = {name for field in form.fields for name in parameters(field.name)} | dict(form.kept).keys()
+    fields = (*form.fields, *(field for field in typed if shown.isdisjoint(parameters(field.name))))
+    quoted = (
+        Fault("", Text("You wrote: “{text}”", text=field.value[:_MAX_QUOTED_LENGTH]))
+        for field in fields[max_fields or len(fields) :]
+    )
+    return replace(form, fields=fields[:max_fields], faults=(*form.faults, *quoted))
+
+
+def _empty(call: Call[T], spec: Spec) -> Form:
+    command = spec.command
+    return Form(
+        spec.path,
+        command.title or Text("{command}", command=Code(f"/{spec.path}")),
+        (),
+        "",
+        question=command.asks or (None if command.title else command.about),
+        submit=command.submit or SEND,
+        reader=call.reader,
+    )
+
+
+def _side_by_side(params: Iterable[Param]) -> list[tuple[Param, ...]]:
+    """The parameters of each field: ticks with the same label share one."""
+    together: dict[object, tuple[Param, ...]] = {}
+    for param in params:
+        ticks = isinstance(param.kind, Flag) and param.kind.tick is not None
+        place = param.kind.label if ticks else param.name
+        together[place] = (*together.get(place, ()), param)
+    return list(together.values())
+
+
+@frozen
+class _Window(Generic[T]):
+    """What is `given` when a window opens, the values that it means, and what is wrong with it."""
+
+    call: Call[T]
+    spec: Spec
+    given: Mapping[str, str]
+    known: Mapping[str, Any]
+    wrong: Mapping[str, Words]
+
+    def is_chosen(self, param: Param) -> bool:
+        """Whether a button has chosen it. Then it is not asked for again."""
+        given = self.given.get(param.name, "")
+        pressed = self.call.request.door is Door.PRESS
+        return param.name not in self.wrong and bool(given) and (pressed or given.startswith(KEY_MARK))
+
+    def is_needed(self, param: Param) -> bool:
+        return param.name in self.wrong or (param.required and not self.given.get(param.name))
+
+    def rank(self, params: tuple[Param, ...]) -> tuple[bool, bool]:
+        """Return the sort key that decides which fields are shown if there is no room for all."""
+        return not any(map(self.is_needed, params)), not any(self.given.get(param.name) for param in params)
+
+    def kept(self, param: Param) -> str:
+        """What a button chose, as it would be typed. The group is said where it is not plain."""
+        if not self.is_chosen(param) or param.kind.hidden:
+            return ""
+        if param.name == GROUP:
+            group = self.call.group_or_none
+            return group.name if group and self.call.request.where.is_private else ""
+        return join_list(self._values(param)) if isinstance(param.kind, Record) else self.given[param.name]
+
+    def field(self, params: tuple[Param, ...]) -> Field:
+        """A field, by the kind of its parameter. What a picker cannot hold stays there as it was typed."""
+        param, kind = params[0], params[0].kind
+        typed = self.given.get(param.name, "")
+        typed = "" if typed.startswith(KEY_MARK) else typed
+        fault = next((self.wrong[each.name] for each in params if each.name in self.wrong), None)
+        field = Field(
+            param.name,
+            kind.label or Text("{name}", name=Code(param.name)),
+            required=param.required or (fault is not None and not typed),
+            hint=kind.hint if kind.label else kind.about,
+            value=typed,
+            fault=fault,
+        )
+        match kind:
+            case Line() | Parsed():
+                return replace(field, most=kind.most)
+            case Lines():
+                return replace(field, input=Input.LONG, most=kind.most)
+            case Many():
+                lines = "\n".join(self.known.get(param.attribute, ())) or typed
+                return replace(field, input=Input.LONG, value=lines, most=kind.most * (kind.each + 3))
+            case Moment(lasts=Length()):  # No picker knows "every thursday".
+                return replace(
+                    field,
+                    input=Input.LONG if kind.several else Input.TEXT,
+                    most=1000 if kind.several else 100,
+                )
+            case Moment() if (at := self.known.get(param.attribute)) or not typed:
+                return replace(field, input=Input.DAY if kind.day else Input.DATE, at=at)
+            case Person(guests=False):
+                names = split_list(typed) if kind.several else filter(None, (typed,))
+                accounts = [self.call.request.known.mentions.get(name) for name in names]
+                if None in accounts:
+                    return field
+                sort = Input.PEOPLE if kind.several else Input.PERSON
+                return replace(field, input=sort, accounts=tuple(filter(None, accounts)))
+            case Flag(tick=Text()):
+                return self._ticks(field, params)
+            case Choice() | Flag() | Record():
+                return self._choice(field, param, several=not isinstance(kind, Flag) and kind.several)
+            case _:
+                return field
+
+    def _choice(self, field: Field, param: Param, *, several: bool) -> Field:
+        choices = tuple(suggestions(self.call, self.spec, param, ""))
+        picked = self._values(param)
+        # What was typed and fits stays, also where it is not among what is suggested.
+        fits = {choice.value for choice in choices}.issuperset(picked)
+        if not _all_fit(choices) or (not fits and field.fault is None):
+            return replace(field, choices=choices)
+        if several:
+            sort = Input.TICKS if len(choices) <= MOST_TICKS else Input.SEVERAL
+        else:
+            few = not isinstance(param.kind, Record) and 1 < len(choices) <= MOST_RADIO
+            sort = Input.RADIO if few else Input.MENU
+        if isinstance(param.kind, Choice) and param.kind.usual is not None:
+            picked = picked or (USUAL,)
+        # Where something is chosen from the beginning, it cannot be left empty.
+        required = field.required or (not several and bool(picked))
+        value = join_list(picked) if fits else ""
+        return replace(field, input=sort, choices=choices, value=value, required=required)
+
+    def _ticks(self, field: Field, params: tuple[Param, ...]) -> Field:
+        """A tick for each of some parameters that are yes or no."""
+        ticks = {param.name: param.kind.tick for param in params if isinstance(param.kind, Flag)}
+        return replace(
+            field,
+            name="+" + "+".join(ticks),
+            input=Input.TICKS,
+            value=join_list(param.name for param in params if self._values(param) == ("yes",)),
+            choices=tuple(Suggestion(name, tick) for name, tick in ticks.items() if tick is not None),
+        )
+
+    def _values(self, param: Param) -> tuple[str, ...]:
+        """The values that are given, or else the usual ones, as one would type them."""
+        usual = None if self.given.get(param.name) else getattr(self.spec.command, param.attribute, None)
+        value = self.known.get(param.attribute, usual)
+        one = isinstance(param.kind, Record) and not param.kind.several  # Its value may be a tuple.
+        values = value if isinstance(value, tuple) and not one else () if value is None else (value,)
+        if isinstance(param.kind, Record):
+            return tuple(map(self.call.registry.records[param.kind.kind].typed, values))
+        return tuple("yes" if each is True else "no" if each is False else str(each) for each in values)
+
+
+def group_form(call: Call[T], spec: Spec) -> Form | None:
+    """The window that only asks for the group, since all other fields depend on it. None if the command needs no group,
+    the group is known, or the person has none."""
+    request = call.request
+    if spec.command.scope is not Scope.GROUP or call.group_or_none is not None or request.given.get(GROUP):
+        return None
+    # In a channel that is no home a line that was typed is more likely to be in the wrong place.
+    if not request.where.is_private and request.door is not Door.SHORTCUT:
+        return None
+    choices = tuple(Suggestion(name, verbatim(name)) for name in call.tx.own_groups(call.account))
+    if not choices:
+        return None
+    sort = Input.MENU if _all_fit(choices) else Input.TEXT
+    field = Field(GROUP, Text("Which group?"), sort, required=True, choices=choices[:MOST_SUGGESTIONS])
+    return replace(_empty(call, spec), fields=(field,))
+
+
+def _all_fit(choices: Sequence[Suggestion]) -> bool:
+    """Whether a menu can hold them. As many as are suggested at most may not be all that there are."""
+    return 0 < len(choices) < MOST_SUGGESTIONS and all(len(each.value) <= LONGEST_VALUE for each in choices)
+
+
+def only_lacks_values(spec: Spec, given: Mapping[str, str], refusal: Refusal) -> bool:
+    """Whether only parameters are missing. Then a form can ask for them."""
+    named = spec.by_name
+    return bool(refusal.faults) and all(
+        fault.field in named and not given.get(fault.field) for fault in refusal.faults
+    )
+
+
+def allowed_suggestions(call: Call[T], spec: Spec, param: Param, typed: str) -> Sequence[Suggestion]:
+    """What the person may see of what fits. Their own groups are suggested in every channel. Raises
+    Refusal."""
+    if param.name == GROUP:
+        names = call.tx.own_groups(call.account, typed)
+        return [Suggestion(name, verbatim(name)) for name in names[:MOST_SUGGESTIONS]]
+    check_rights(call, spec, call.request.given)
+    return suggestions(call, spec, param, typed)
+
+
+def suggestions(call: Call[T], spec: Spec, param: Param, typed: str) -> Sequence[Suggestion]:
+    """The choices for a parameter that fit what was typed so far."""
+    kind = param.kind
+    wanted = typed.casefold()
+    match kind:
+        case Choice():
+            labels, notes = dict(kind.labels), dict(kind.notes)
+            choices: Sequence[Suggestion] = [
+                Suggestion(
+                    member.value,
+                    labels.get(member, Text("{value}", value=Code(member.value))),
+                    notes.get(member),
+                )
+                for member in dict.fromkeys((*labels, *kind.of))
+                if wanted in member.value.casefold() and (wanted or not labels or member in labels)
+            ]
+            if kind.usual is not None and wanted in USUAL:
+                choices = [Suggestion(USUAL, kind.usual), *choices]
+        case Flag():
+            choices = [Suggestion("yes", Text("yes")), Suggestion("no", Text("no"))]
+        case Record():
+            takes = partial(call.registry.commands[spec.path].takes, call, param.name)
+
+            def suits(thing: object) -> bool:
+                return visibility.shows(call, kind.kind, thing) and takes(thing)
+
+            choices = call.registry.records[kind.kind].suggest(call, typed, suits)
+        case Person():
+            group = call.group_or_none
+            names = call.tx.find_like(group.id, typed, MOST_SUGGESTIONS) if group else ()
+            choices = [Suggestion(name, verbatim(name)) for name in names]
+        case Moment(lasts=None):
+            offered = (each for each in _dates(call, kind) if wanted in each.value)
+            choices = list(
+                {each.value: each for each in (*_understood(call, kind, typed), *offered)}.values()
+            )
+        case _:
+            choices = ()
+    return choices[:MOST_SUGGESTIONS]
+
+
+def _dates(call: Call[T], kind: Moment) -> list[Suggestion]:
+    read = partial(read_moment, now=call.at, zone=call.reader.zone, purpose=kind.purpose)
+    return [
+        Suggestion(typed, Text("{when} ({day})", when=when, day=Date(read(typed).at)))
+        for typed, when in DATES
+    ]
+
+
+def _understood(call: Call[T], kind: Moment, typed: str) -> Iterable[Suggestion]:
+    """What a date means that somebody has typed so far: "Friday 11 December, 23:59"."""
+    reader = call.reader
+    try:
+        at = read_moment(
+            typed, now=call.at, zone=reader.zone, language=reader.language, purpose=kind.purpose
+        ).at
+    except Ambiguous as ambiguous:
+        return [Suggestion(value, label) for label, value in which_moment(ambiguous, reader)[1]]
+    except ValueError:
+        return ()
+    local = on_clock(at, reader)[0]
+    day = long_day(local, reader.language)
+    return (
+        (Suggestion(typed, verbatim(day if kind.day else f"{day}, {local:%H:%M}")),) if at > call.at else ()
+    )

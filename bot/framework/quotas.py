@@ -1,0 +1,54 @@
+"""How often people may do something in a day. So nobody floods a group.
+
+What was done is counted from the record of the group. Coordinators are free, and so is time.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from datetime import datetime
+
+from bot.blocks import Button
+from bot.dates.timezones import midnight
+from bot.errors import Refusal
+from bot.framework.feature import Call
+from bot.frozen import frozen
+from bot.i18n import Words
+from bot.models.members import Role
+from bot.ports import T
+
+
+@frozen(kw_only=True)
+class Budget:
+    """How often: `new` is for new members (`bot.models.members.NEW_FOR`)."""
+
+    member: int
+    new: int
+    facilitator: int
+    text: Callable[[int], Words]
+    """What somebody reads who did it so often: the number, and what to do next."""
+    kinds: tuple[str, ...] = ()
+    """The entries of the record that tell of it."""
+
+    def of(self, role: Role, *, is_new: bool) -> int:
+        if role.rank >= Role.FACILITATOR.rank:
+            return self.facilitator
+        return self.new if is_new else self.member
+
+
+def must_have_left(call: Call[T], budget: Budget, *buttons: Button, spent: int | None = None) -> None:
+    """Raises Refusal where the budget of the caller is spent. `spent`: how much of it, where the record does not tell
+    that."""
+    if call.coordinates or not call.registry.has_budgets:
+        return
+    seat, since, done, most = call.seat_or_none, today(call), spent or 0, budget.new
+    if seat is not None:  # Who comes from outside has as much as a new member.
+        told, is_new = call.tx.done(call.group.id, seat, budget.kinds, since, call.at)
+        done, most = told if spent is None else spent, budget.of(seat.acts_as, is_new=is_new)
+    if done >= most:
+        raise Refusal(budget.text(done), buttons=buttons)
+
+
+def today(call: Call[T]) -> datetime:
+    """When the day began from which budgets are counted."""
+    return midnight(call.at, call.group.zone)

@@ -1,0 +1,275 @@
+"""Command signatures: the parameters of a command, read from its declaration."""
+
+from __future__ import annotations
+
+import sys
+from collections.abc import Mapping, Sequence
+from dataclasses import MISSING, dataclass, fields
+from difflib import get_close_matches
+from functools import cache, cached_property
+from types import SimpleNamespace
+from typing import Any, Final, get_args, get_type_hints
+
+from bot.framework.commands import (
+    Choice,
+    Command,
+    Flag,
+    Kind,
+    Length,
+    Line,
+    Lines,
+    Many,
+    Moment,
+    Parsed,
+    Person,
+    Record,
+    Scope,
+    Syntax,
+    Whole,
+)
+from bot.i18n import Text
+from bot.i18n.catalog import folded
+from bot.i18n.input_words import in_english, kept, meanings
+from bot.parse.tokenizer import Token, join_raw, tokenize
+
+# Parameters that the engine adds to a declaration.
+GROUP: Final = "group"
+"""Selects the group, for every command that concerns one."""
+SURE: Final = "sure"
+"""Skips the confirmation (`Command.asks`). It never makes an inexact line run."""
+
+# Control values that buttons and drafts carry besides the arguments.
+WINDOW: Final = "window"
+"""Opens the form although no argument is missing, as **Change settings** does."""
+INEXACT: Final = "inexact"
+"""The arguments come from an inexact line, and the user has not reviewed them yet."""
+UNBOUND: Final = "unbound"
+"""The words of a line that no parameter took."""
+UNDO: Final = "undo"
+"""Marks an **Undo** button (`offers.undo`): there is no confirmation, and the reply begins with "Undone"."""
+THEN: Final = "then"
+"""On **Join**: the key of the draft to execute after joining (`bot.engine.auto_join`)."""
+CHOSEN: Final = "chosen"
+"""On **Join**: an argument of that draft that is secret, and therefore not stored."""
+CONTROL_VALUES: Final = frozenset((WINDOW, INEXACT, UNBOUND, UNDO, THEN, CHOSEN))
+
+_DEFAULT_SYNTAX: Final[Mapping[type, Syntax]] = {
+    Line: Syntax.TEXT,
+    Lines: Syntax.TEXT,
+    Parsed: Syntax.TEXT,
+    Many: Syntax.LIST,
+    Record: Syntax.ID,
+    Person: Syntax.PEOPLE,
+    Moment: Syntax.DATE,
+    Length: Syntax.DURATION,
+    Whole: Syntax.NUMBER,
+    Choice: Syntax.CHOICE,
+    Flag: Syntax.FLAG,
+}
+_UNTYPED: Final = frozenset((Syntax.TEXT, Syntax.LIST, Syntax.WORDS))
+_MIN_SIMILARITY: Final = 0.7
+"""How closely a mistyped name must resemble a parameter to be suggested, from 0 to 1 (difflib)."""
+
+
+@dataclass(frozen=True, eq=False)
+class Param:
+    """One parameter of a command."""
+
+    name: str
+    """As users type it."""
+    attribute: str
+    """The field of the declaration, which may end in an underscore."""
+    kind: Kind
+    required: bool
+
+    @cached_property
+    def syntax(self) -> Syntax:
+        """How its value is written in a line."""
+        return self.kind.syntax or (Syntax.WORDS if self.kind.bare else _DEFAULT_SYNTAX[type(self.kind)])
+
+    @cached_property
+    def is_typed(self) -> bool:
+        """Whether its values can be told from other words, as a date or a mention can."""
+        return self.syntax not in _UNTYPED
+
+    @cached_property
+    def is_date(self) -> bool:
+        """Whether it takes a date or a recurrence."""
+        return self.syntax in (Syntax.DATE, Syntax.RECURRENCE, Syntax.SCHEDULE)
+
+    @cached_property
+    def range_start(self) -> str:
+        """The name of the first day's parameter if this one is the last day and accepts a whole range, or else ""."""
+        return self.kind.after if isinstance(self.kind, Moment) and self.required else ""
+
+    @cached_property
+    def needs_quotes(self) -> bool:
+        """Whether arbitrary words would be saved as they are, so that their ends must be marked."""
+        if isinstance(self.kind, Person):
+            return self.kind.guests
+        return self.syntax in (Syntax.TEXT, Syntax.LIST)
+
+    @cached_property
+    def is_key(self) -> bool:
+        """Whether buttons identify its value by a unique key."""
+        return isinstance(self.kind, Record) or self.name == GROUP
+
+    @cached_property
+    def takes_user_group(self) -> bool:
+        """Whether it accepts a user group or role of the platform."""
+        if isinstance(self.kind, Person):
+            return self.kind.several or self.kind.role
+        return isinstance(self.kind, Many) and self.kind.roles
+
+
+@dataclass(eq=False, repr=False)
+class Spec:
+    """The parameters of a command, and how the grammar treats them. Use `spec_of` to get one."""
+
+    command: type[Command]
+    declared: tuple[Param, ...]
+    """The fields of the declaration, in order."""
+    params: tuple[Param, ...]
+    """The same, followed by those that the engine adds."""
+
+    @cached_property
+    def path(self) -> str:
+        """The command's canonical name."""
+        return self.command.path
+
+    @cached_property
+    def names(self) -> Mapping[str, Sequence[Token]]:
+        """The path, the short name and the aliases, each with the arguments that it brings."""
+        declared = map(tokenize, filter(None, (self.path, self.command.short, *self.command.also)))
+        return {
+            join_raw([token for token in tokens if not token.name]): [token for token in tokens if token.name]
+            for tokens in declared
+        }
+
+    @cached_property
+    def by_name(self) -> Mapping[str, Param]:
+        """All parameters, by English name."""
+        return {param.name: param for param in self.params}
+
+    @cached_property
+    def form_params(self) -> tuple[Param, ...]:
+        """The parameters that the form asks for, most important first."""
+        form = self.command.form
+        required = (param for param in self.params if param.required and param.name not in form)
+        return (*required, *(self.by_name[name] for name in form))
+
+    @cached_property
+    def resolution_order(self) -> Sequence[Param]:
+        """The declared parameters, with the end of a date range last because it depends on the start."""
+        return sorted(
+            self.declared, key=lambda param: isinstance(param.kind, Moment) and bool(param.kind.after)
+        )
+
+    @cached_property
+    def entity_param(self) -> Param | None:
+        """The parameter for the existing entity that the command is about, such as the poll of a vote."""
+        first = next(iter(self.positional), None)
+        return first if first and isinstance(first.kind, Record) else None
+
+    @cached_property
+    def positional(self) -> Sequence[Param]:
+        """The parameters that may be given without their name, with the required ones first."""
+        params = (param for param in self.declared if not (param.kind.hidden or param.kind.needs_name))
+        return sorted(params, key=lambda param: not param.required)
+
+    @cached_property
+    def bound_by_type(self) -> Sequence[Param]:
+        """The parameters whose values are recognised anywhere in a line.
+
+        A bare text such as a vote may consist of any words, so beside it only ids are recognised.
+        """
+        entities = [param for param in self.positional if isinstance(param.kind, Record)]
+        if any(p.required and p.kind.bare and isinstance(p.kind, Line | Lines) for p in self.positional):
+            return entities
+        return [
+            param
+            for param in self.positional
+            if (param.required and param in entities)
+            or (param.is_typed and (param.required or param.syntax is not Syntax.NUMBER))
+        ]
+
+    @cached_property
+    def rest_param(self) -> Param | None:
+        """The one optional text, list or name that takes what remains of a line."""
+        optional = (param for param in self.positional if not param.required)
+        return next(
+            (
+                param
+                for param in optional
+                if (not param.is_typed or param.syntax is Syntax.PEOPLE)
+                and not isinstance(param.kind, Parsed | Choice)
+            ),
+            None,
+        )
+
+    @cached_property
+    def has_dates(self) -> bool:
+        """Whether any parameter takes a date or a recurrence."""
+        return any(param.is_date for param in self.params)
+
+    @cached_property
+    def has_list(self) -> bool:
+        """Whether any parameter takes a list."""
+        return any(param.syntax is Syntax.LIST for param in self.params)
+
+    @cached_property
+    def has_table(self) -> bool:
+        """Whether the command takes a pasted table, whose quotes belong to its cells."""
+        return any(isinstance(param.kind, Lines) and param.kind.bare for param in self.params)
+
+    def find_param(self, name: str) -> Param | None:
+        """Return the parameter with this name in any active language: `closes` for the French `clôture`."""
+        if not name or name in self.by_name:
+            return self.by_name.get(name)
+        names = (_translate_names(tuple(self.by_name)).get(folded(name), ""), *in_english(folded(name)))
+        return next((self.by_name[name] for name in names if name in self.by_name), None)
+
+    def find_similar_name(self, name: str) -> str | None:
+        """Return the parameter name that most resembles a mistyped one, if any does."""
+        names = _translate_names(tuple(self.by_name))
+        return next(
+            (names[match] for match in get_close_matches(folded(name), names, 1, _MIN_SIMILARITY)), None
+        )
+
+
+def spec_of(command: type[Command]) -> Spec:
+    """Return the signature of a command.
+
+    Raises:
+        TypeError: A field of the declaration does not have exactly one parameter type.
+    """
+    hashable: Any = command  # mypy considers the class of a dataclass unhashable.
+    return _make_signature(hashable)
+
+
+@cache
+def _make_signature(command: type[Command]) -> Spec:
+    # Evaluating the annotations of the base class again for every command would slow down the start.
+    own_fields = fields(command)  # type: ignore[arg-type]
+    annotated = SimpleNamespace(__annotations__={field.name: field.type for field in own_fields})
+    hints = get_type_hints(annotated, vars(sys.modules[command.__module__]), include_extras=True)
+    declared: list[Param] = []
+    for field in own_fields:
+        kinds = [kind for kind in get_args(hints[field.name]) if type(kind) in _DEFAULT_SYNTAX]
+        if len(kinds) != 1:
+            raise TypeError(f"{command.__name__}.{field.name} carries no parameter kind")
+        required = field.default is MISSING and field.default_factory is MISSING
+        declared.append(Param(field.name.rstrip("_"), field.name, kinds[0], required))
+    params = [*declared]
+    if (command.asks is not None or command.ends) and SURE not in hints:
+        params.append(Param(SURE, SURE, Flag(about=Text("yes: do it without asking first")), required=False))
+    if command.scope is not Scope.NONE:
+        group = Line(about=Text("the group, by name"), most=100, syntax=Syntax.NAME)
+        params.append(Param(GROUP, GROUP, group, required=False))
+    return Spec(command, tuple(declared), tuple(params))
+
+
+@kept(1024)
+def _translate_names(names: tuple[str, ...]) -> Mapping[str, str]:
+    """Map the normalised translations of parameter names to the English names."""
+    return {label[:-1]: name for name in reversed(names) for label in meanings(f"{name}:")}

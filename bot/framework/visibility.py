@@ -1,0 +1,50 @@
+"""The one gate for what people outside may know of a group. Pages, feeds, files, search, agendas, minutes and calendars
+all ask here.
+
+They know of nothing from before the group was public, and of no single vote. A list asks `Call.begins`, a result is
+made by `outcome_of(…, public=call.is_outside)`, and one thing that names another asks `shows_id`.
+"""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from datetime import datetime
+
+from bot.errors import Refusal
+from bot.framework.feature import Call, Registry
+from bot.models.interactions import Nobody
+from bot.models.members import Group, Person
+from bot.ports import T
+
+
+def shows(call: Call[T], kind: str, thing: object) -> bool:
+    """Whether the caller may know of a thing of this kind (`Lookup.kind`)."""
+    if not call.is_outside:
+        return True
+    began = call.registry.records[kind].began(thing)
+    return not call.is_public if began is None else began >= call.begins  # A stakeholder group has no page.
+
+
+def shows_id(call: Call[T], short: str) -> bool:
+    """The same by its short id, such as P-1. False for an id of nothing."""
+    if not call.is_outside:
+        return True
+    kind, _ = call.registry.letters[short[0].casefold()]
+    try:
+        return shows(call, kind, call.registry.records[kind].find(call, short, False))
+    except Refusal:
+        return False
+
+
+def is_public(registry: Registry[T], group: Group, kind: str, thing: object, at: datetime) -> bool:
+    """Whether everybody can open the page of a thing now: for messages, which nobody asked for."""
+    began, since = registry.records[kind].began(thing), group.public_from
+    return bool(group.address) and since is not None and began is not None and since <= min(began, at)
+
+
+def as_public(call: Call[T], group: Group) -> Call[T]:
+    """The same call as if the public asked: for a text that is written now, and read by them later."""
+    request = replace(call.request, who=Nobody.PUBLIC)
+    return replace(
+        call, request=request, person=Person(None, "", "", ""), group_or_none=group, seat_or_none=None
+    )

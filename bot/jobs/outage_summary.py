@@ -1,0 +1,28 @@
+"""What a channel reads after an outage: a list of what became due."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from bot.blocks import Block, Buttons, Divider, Paragraph
+from bot.framework.feature import MessageContext
+from bot.i18n import Text
+from bot.models.interactions import View
+from bot.ports import T
+
+
+def listed(context: MessageContext[T]) -> View | None:
+    """Lists what became due in a channel during an outage. Replies to a card come without buttons: the card
+    has them."""
+    contents = (
+        context.registry.messages[kind].view(replace(context, subject=subject))
+        for kind, subject in context.tx.missed(context.address, context.subject)
+    )
+    messages = [message for message in contents if message is not None]
+    blocks: list[Block] = [Paragraph(Text("While I could not post here:"))]
+    for message in messages:
+        blocks += (
+            Divider(),
+            *(each for each in message.blocks if not (message.answers and isinstance(each, Buttons))),
+        )
+    return View(tuple(blocks), messages[0].reader, is_silent=True) if messages else None

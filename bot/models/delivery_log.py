@@ -1,0 +1,169 @@
+"""The terms of the delivery log, and the rules for when a notification is sent.
+
+The rules are pure functions of a person's schedule and a deadline. Each takes `after`, the earliest acceptable time,
+and returns a time that is never before it. Calm may move a notification, but never past its deadline.
+"""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from datetime import datetime, timedelta
+from enum import StrEnum
+from typing import Final
+
+from bot.dates.timezones import rules_of
+from bot.models.notifications import DAY, Frequency, Rhythm
+
+WEEK: Final = timedelta(days=7)
+REMINDER_WINDOW: Final = timedelta(days=6)
+"""The planner must see a need this long before its deadline. Reminders are never sent earlier."""
+NEW_WINDOW: Final = timedelta(days=8)
+"""The planner must see a need this long after it is new, because some people get one message a week."""
+MAX_PLANNED: Final = 200
+"""The most needs of one kind that a feature lists for the planner. The inbox shows far fewer."""
+TIME_TO_ACT: Final = timedelta(hours=2)
+"""A regular message that leaves less time before the deadline is too late."""
+LATE_AFTER: Final = timedelta(minutes=10)
+"""A delay from which the delivery log names downtime or an outage as the reason."""
+DAYTIME_HOURS: Final = range(7, 22)
+UPDATE_INTERVAL: Final = timedelta(hours=1)
+LAST_UPDATE_MARGIN: Final = timedelta(minutes=15)
+
+
+class NotificationKind(StrEnum):
+    """What a notification is for."""
+
+    NEW = "new"
+    REMINDER = "reminder"
+    """Sent before a deadline."""
+    OVERDUE = "overdue"
+    RESULT = "result"
+    """A result or minutes, for members by email."""
+    REQUESTED = "requested"
+    """A reminder that somebody set with `/remind`."""
+    DIGEST = "digest"
+
+
+class DeliveryState(StrEnum):
+    """Where a notification is on its way."""
+
+    HELD = "held"
+    QUEUED = "queued"
+    SENT = "sent"
+    FAILED = "failed"
+    DROPPED = "dropped"
+
+
+class Reason(StrEnum):
+    """Why a notification is sent when it is, or not at all."""
+
+    SCHEDULED = "scheduled"
+    NEXT_MESSAGE = "next_message"
+    BEFORE_DEADLINE = "before_deadline"
+    DEADLINE_NEAR = "deadline_near"
+    URGENT = "urgent"
+    SHARED_MESSAGE = "shared_message"
+    AWAY = "away"
+    DOWNTIME = "downtime"
+    OUTAGE = "outage"
+    NOT_NEEDED = "not_needed"
+    NOTHING_TO_REPORT = "nothing_to_report"
+    NOT_A_MEMBER = "not_a_member"
+    NO_ADDRESS = "no_address"
+    NOT_OPTED_IN = "not_opted_in"
+    OPTED_OUT = "opted_out"
+    BLOCKED = "blocked"
+    BOUNCED = "bounced"
+    NO_SHARED_SERVER = "no_shared_server"
+    REJECTED = "rejected"
+
+
+SendTime = tuple[datetime, Reason]
+
+
+def get_reminder_time(rhythm: Rhythm, after: datetime, deadline: datetime) -> SendTime:
+    """Return the least disturbing time for a reminder that leaves time to act.
+
+    This is the first that is still ahead of: the last regular message before the day of the deadline; the last day
+    before it that is not quiet; the next such day that leaves `TIME_TO_ACT`; the same on a quiet day; and `after`.
+    """
+    after = max(after, deadline - REMINDER_WINDOW)
+    working_days = replace(rhythm, often=Frequency.DAILY)
+    all_days = replace(working_days, quiet=frozenset())
+    # A deadline at midnight belongs to the day that it ends.
+    day_before = rhythm.day(deadline - datetime.resolution) - DAY
+    candidates = (
+        (rhythm.get_last_by(day_before), Reason.BEFORE_DEADLINE),
+        (working_days.get_last_by(day_before), Reason.BEFORE_DEADLINE),
+        (working_days.next(after), Reason.DEADLINE_NEAR),
+        (all_days.get_last_by(day_before), Reason.DEADLINE_NEAR),
+        (all_days.next(after), Reason.DEADLINE_NEAR),
+    )
+    in_time = (candidate for candidate in candidates if after < candidate[0] <= deadline - TIME_TO_ACT)
+    return next(in_time, (after, Reason.DEADLINE_NEAR))
+
+
+def counts_as_reminder(rhythm: Rhythm, sent_at: datetime, deadline: datetime) -> bool:
+    """Return whether a message was close enough to a deadline to be its reminder: at most one day early."""
+    planned_at, _ = get_reminder_time(rhythm, deadline - REMINDER_WINDOW, deadline)
+    return rhythm.day(sent_at) >= rhythm.day(planned_at) - DAY
+
+
+def meet_deadline(
+    rhythm: Rhythm, after: datetime, deadline: datetime | None, preferred: SendTime
+) -> SendTime:
+    """Return the preferred time, or the time for a reminder if that is earlier."""
+    if deadline is None:
+        return preferred
+    return min(preferred, get_reminder_time(rhythm, after, deadline), key=lambda time: time[0])
+
+
+def get_regular_time(rhythm: Rhythm, after: datetime, rest_after: datetime | None = None) -> SendTime:
+    """Return the time of the next regular message.
+
+    Args:
+        rhythm: The person's schedule.
+        after: Exclusive lower bound.
+        rest_after: The time of their last message. That day and the next are skipped, unless the message would then
+            be more than a week away. None skips nothing.
+    """
+    first = rested = rhythm.next(after)
+    while rest_after is not None and rhythm.day(rested) <= rhythm.day(rest_after) + DAY:
+        rested = rhythm.next(rested)
+    return rested if rested <= after + WEEK else first, Reason.NEXT_MESSAGE
+
+
+def get_urgent_time(rhythm: Rhythm, after: datetime, last_message_at: datetime | None) -> SendTime:
+    """Return the time for something that somebody is waiting for: at once, except at night and on a message's day."""
+    if is_daytime(rhythm, after) and not _is_same_day(rhythm, last_message_at, after):
+        return after, Reason.URGENT
+    return replace(rhythm, often=Frequency.DAILY).next(after), Reason.URGENT
+
+
+def get_result_time(rhythm: Rhythm, after: datetime, last_message_at: datetime | None) -> SendTime:
+    """Return the time for a result by email: at once if today's regular message was not needed, or else the next."""
+    today = rhythm.get_last_by(rhythm.day(after))
+    is_unused = _is_same_day(rhythm, today, after) and not _is_same_day(rhythm, last_message_at, after)
+    if is_unused and today <= after and is_daytime(rhythm, after):
+        return after, Reason.NEXT_MESSAGE
+    return get_regular_time(rhythm, after)
+
+
+def get_overdue_repeat_time(rhythm: Rhythm, after: datetime, last_notified_at: datetime) -> SendTime:
+    """Return the last regular message within a week of the previous notice, or the next one if that has passed."""
+    day = rhythm.day(last_notified_at) + WEEK
+    return max(rhythm.get_last_by(day), rhythm.next(after)), Reason.NEXT_MESSAGE
+
+
+def get_earliest_update_time(last_notified_at: datetime, deadline: datetime) -> datetime:
+    """Return when an item may be announced again in new words, so that a stream of changes causes no flood."""
+    return min(last_notified_at + UPDATE_INTERVAL, deadline - LAST_UPDATE_MARGIN)
+
+
+def is_daytime(rhythm: Rhythm, at: datetime) -> bool:
+    """Return whether a message at this time would not wake the person."""
+    return at.astimezone(rules_of(rhythm.zone)).hour in DAYTIME_HOURS
+
+
+def _is_same_day(rhythm: Rhythm, first: datetime | None, second: datetime) -> bool:
+    return first is not None and rhythm.day(first) == rhythm.day(second)

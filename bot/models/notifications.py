@@ -1,0 +1,97 @@
+"""When a person's regular message is sent: by their own clock, on days that are not quiet."""
+
+from __future__ import annotations
+
+from datetime import date, datetime, time, timedelta
+from enum import StrEnum
+from typing import Final
+
+from bot.blocks import Block, Button, Buttons, Heading, Paragraph
+from bot.dates.timezones import day_in, local, weekend
+from bot.frozen import frozen
+from bot.i18n import City, Text
+
+DAY = timedelta(days=1)
+WEEKEND: Final = frozenset((5, 6))
+HOUR: Final = 9
+EVENING: Final = time(18)
+ASKED_FIRST: Final = frozenset(("discord",))
+"""Platforms on which nobody is written to before they agreed."""
+MAILED: Final = "web"
+"""The platform whose people are told by e-mail. They see no cards in a channel."""
+NO_MESSAGES: Final = ("settings", {"messages": "channel"})
+"""The path and arguments of the command that turns private messages off."""
+
+
+class Frequency(StrEnum):
+    DAILY = "daily"
+    WEEKLY = "weekly"
+    CHANNEL = "channel"
+    """Never: the channel names them."""
+
+
+@frozen
+class Rhythm:
+    """`quiet` are days of the week without messages; Monday is 0."""
+
+    zone: str
+    often: Frequency = Frequency.DAILY
+    hour: int = HOUR
+    quiet: frozenset[int] = WEEKEND
+
+    def day(self, at: datetime) -> date:
+        """Which day it is where the person is."""
+        return day_in(at, self.zone)
+
+    def next(self, after: datetime) -> datetime:
+        """When the first message behind a moment goes."""
+        day = self.day(after)
+        while not self._has_message(day) or self._on(day) <= after:
+            day += DAY
+        return self._on(day)
+
+    def get_last_by(self, day: date) -> datetime:
+        """Return the time of the last message on or before a given day."""
+        while not self._has_message(day):
+            day -= DAY
+        return self._on(day)
+
+    def _has_message(self, day: date) -> bool:
+        """If all days are quiet, Monday has one."""
+        weekday, working = day.weekday(), [each for each in range(7) if each not in self.quiet] or [0]
+        return weekday == working[0] if self.often is Frequency.WEEKLY else weekday in working
+
+    def _on(self, day: date) -> datetime:
+        return local(datetime.combine(day, time(self.hour)), self.zone)
+
+
+def usual_rhythm(zone: str) -> Rhythm:
+    """Of who chose none: each working day there."""
+    return Rhythm(zone, quiet=weekend(zone))
+
+
+def in_a_week(at: datetime, zone: str) -> datetime:
+    """What a calendar proposes: the first evening there that is a week away."""
+    week = at + 7 * DAY
+    evenings = (local(datetime.combine(Rhythm(zone).day(day), EVENING), zone) for day in (week, week + DAY))
+    return next(evening for evening in evenings if evening >= week)
+
+
+def fewer_messages() -> tuple[Block, ...]:
+    """Asked where somebody follows the link that ends our e-mails."""
+    stop = Button(Text("Stop them"), "settings", (("messages", Frequency.CHANNEL.value),))
+    weekly = Button(Text("One a week"), "settings", (("messages", Frequency.WEEKLY.value),))
+    return Heading(Text("Stop all e-mails?")), Buttons((stop, weekly))
+
+
+def invitation(rhythm: Rhythm) -> tuple[Block, ...]:
+    """Asked once, after somebody's first vote, where nobody is written to before they agreed."""
+    question = Text(
+        "Do you want one message a day, at {hour} in {city}, when something waits for you?",
+        hour=f"{rhythm.hour}:00",
+        city=City(rhythm.zone),
+    )
+    yes = Button(Text("Yes, message me"), "settings", (("messages", "daily"),))
+    other = Button(Text("Other time"), "settings", (("window", "yes"),))
+    no = Button(Text("No"), "settings", (("messages", "channel"),))
+    return Paragraph(question), Buttons((yes, other, no))

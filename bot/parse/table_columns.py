@@ -1,0 +1,112 @@
+"""The meaning of the columns in a pasted table of members.
+
+Addresses and account states are recognised by their values, and everything else by its heading.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping, Sequence
+from typing import Final
+
+from bot.i18n.catalog import folded
+
+ADDRESS: Final = re.compile(r"<?\"?(?:['‘“]?mailto:)?([^\s<>()\[\],;:\"@]+@[^\s<>()\[\],;:\"]*)\"?>?")
+"""Anything that is meant as an address. Malformed ones match too, so that they are refused and not taken as names."""
+
+_HEADINGS: Final[Mapping[str, str]] = {
+    "name": "name|full name|fullname|real name|person|people|who|member|participant|user name"
+    "|nom|nom complet|personne|membre|nombre|nombre completo|nombre y apellidos|persona|miembro|participante"
+    "|nome|nome completo|pessoa|membro|имя|фио|полное имя|человек|участник|姓名|名字|全名|人员|成员"
+    "|اسم|الاسم|الاسم الكامل|شخص|العضو",
+    "first": "first name|firstname|given name|prénom|nombre de pila|primeiro nome|nome próprio|名|الاسم الأول",
+    "last": "last name|lastname|surname|family name|nom de famille|apellido|apellidos|sobrenome|apelido|фамилия"
+    "|姓|姓氏|اسم العائلة|اللقب",
+    "nickname": "nickname|displayname|display name",
+    "username": "username",
+    "address": "address|e-mail|email|mail|e-mail address|email address|user email|adresse|courriel|adresse e-mail"
+    "|dirección|correo|correo electrónico|endereço|correio eletrônico|адрес|почта|электронная почта"
+    "|adresse email|morada|地址|邮箱|邮箱地址|电子邮件|电子邮件地址|عنوان|بريد|العنوان|البريد الإلكتروني",
+    "stakeholder": "stakeholder|stakeholders|stakeholder group|constituency|partie prenante|parties prenantes"
+    "|groupe de parties prenantes|parte interesada|grupo de partes interesadas|setor|parte interessada"
+    "|grupo de partes interessadas|сектор|группа сторон|группа заинтересованных сторон|利益相关方|利益相关方群体"
+    "|مجموعة أصحاب المصلحة",
+    "role": "role|rôle|rol|papel|função|роль|角色|الدور",
+    "region": "region|região|регион|地区|区域|المنطقة",
+    "affiliation": "organisation|organization|organisation name|organization name|affiliation|company|employer"
+    "|institution|structure level|structure levels|organisme|entreprise|employeur|organización|empresa|institución"
+    "|empleador|entidad|organização|instituição|empregador|организация|компания|组织|机构|单位|工作单位|公司"
+    "|المنظمة|المؤسسة|الجهة|جهة العمل|صاحب العمل",
+    "language": "language|langue|idioma|língua|язык|语言|اللغة",
+    "until": "until|term|term ends|term end|end of term|term until|mandat|fin du mandat|fin de mandat|jusqu'au"
+    "|mandato|fin del mandato|hasta|fim do mandato|até|срок|срок полномочий|до|任期|任期至|المدة|نهاية الولاية|حتى",
+    "admin": "admin",
+    "groups": "groups",
+    "active": "is active|active",
+    "locked": "locked out|deactivated|deleted|banned|suspended|is bot|bot",
+    "password": "default password|initial password|password",
+}
+"""What each column is called, in all our languages and in the exports of Loomio, OpenSlides and Slack."""
+_COLUMNS: Final = {folded(word): column for column, words in _HEADINGS.items() for word in words.split("|")}
+_INACTIVE: Final = frozenset(
+    map(
+        folded,
+        "deactivated|inactive|disabled|deleted|bot|banned|blocked|suspended|unsubscribed|bouncing"
+        "|désactivé|désactivée|inactif|banni|suspendu|desactivado|desactivada|inactivo|bloqueado|suspendido"
+        "|desativado|desativada|inativo|banido|suspenso|деактивирован|неактивен|заблокирован|бот"
+        "|已停用|停用|已封禁|机器人|معطل|غير نشط|محظور".split("|"),
+    )
+)
+STATUS: Final = "status"
+"""A column that marks accounts which are not to be imported."""
+
+
+def find_column(heading: str) -> str:
+    """Return the column that a heading names, or an empty string."""
+    return _COLUMNS.get(folded(heading.replace("_", " ").replace("’", "'").strip(" *:")), "")
+
+
+def is_inactive(value: str) -> bool:
+    """Return whether a cell marks an account as deactivated, banned or a bot."""
+    return folded(value) in _INACTIVE
+
+
+def is_heading(cells: Sequence[str], below: Sequence[Sequence[str]]) -> bool:
+    """Return whether a row is the heading of the rows below it.
+
+    It is if it has known headings, or if it labels a column in which all those rows have an address.
+    """
+    labels = [cell for cell in cells if cell]
+    if not labels or any("@" in label for label in labels):
+        return False
+    known = sum(bool(find_column(label)) for label in labels)
+    if known > 1 or known == len(cells):
+        return True
+    filled = (_count_addresses(below, index) for index, cell in enumerate(cells) if cell)
+    most = max(filled) if len(labels) > 1 else 0
+    return 2 * most > len(below) if known else most == len(below) > 1
+
+
+def identify_columns(heading: Sequence[str], rows: Sequence[Sequence[str]]) -> tuple[str, ...]:
+    """Return the meaning of each column, or an empty string for one that is not used."""
+    columns = [find_column(cell) for cell in heading]
+    best = max(
+        range(len(columns)), key=lambda index: (_count_addresses(rows, index), columns[index] == "address")
+    )
+    if _count_addresses(rows, best):
+        values = [row[best] for row in rows if best < len(row) and row[best]]
+        has_names = columns[best] == "name" and not all(map(ADDRESS.fullmatch, values))
+        columns = ["" if column == "address" else column for column in columns]
+        columns[best] = "name" if has_names else "address"
+    for index, column in enumerate(columns):
+        is_repeated = column in columns[:index] and column not in ("password", "locked")
+        if not column or is_repeated:
+            is_status = any(is_inactive(row[index]) for row in rows if index < len(row))
+            columns[index] = STATUS if is_status else ""
+    return tuple(columns)
+
+
+def _count_addresses(rows: Sequence[Sequence[str]], index: int) -> int:
+    """Count different addresses, so that a column such as "Invited by" is not taken for the members' own."""
+    cells = (row[index] for row in rows if index < len(row) and "@" in row[index])
+    return len({found[1].casefold() for cell in cells if (found := ADDRESS.search(cell))})

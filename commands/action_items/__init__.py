@@ -1,0 +1,107 @@
+"""Actions: who does what by when."""
+
+from __future__ import annotations
+
+from functools import partial
+
+from bot.framework.feature import (
+    Feature,
+    Handler,
+    Lookup,
+    MemberLeft,
+    MembersRemoved,
+    Overview,
+    PublicEntry,
+    SuspensionEnded,
+    passes,
+)
+from bot.framework.summaries import Section
+from bot.i18n import Text
+from commands.action_items import commands, handlers, lookup, notifications
+from storage import action_items
+from storage.action_items import Status
+from storage.session import Session
+
+_CHANGE = {"action": handlers.may_change}
+
+feature = Feature[Session](
+    name="action",
+    about=Text("actions: who does what by when"),
+    commands=(
+        Handler(
+            commands.Add,
+            handlers.add,
+            {"decision": handlers.may_carry_out, "poll": handlers.may_follow_up},
+            window=handlers.window,
+            alone=handlers.own_actions,
+            # It may begin with any verb, and speak of "me". So only what is taken back is asked about.
+        ),
+        Handler(commands.Mediate, handlers.mediate, window=handlers.mediator_window),
+        Handler(commands.List, handlers.list_actions),
+        Handler(commands.Show, handlers.show),
+        Handler(commands.Edit, handlers.edit, _CHANGE, window=handlers.window, undo=handlers.restore_text),
+        # An action that is done still takes a result, but is not suggested.
+        Handler(
+            commands.Done,
+            handlers.done,
+            suits={"action": partial(passes, handlers.may_change)},
+        ),
+        Handler(commands.Assign, handlers.assign, _CHANGE, window=handlers.window),
+        Handler(commands.Decline, handlers.decline, {"action": handlers.may_decline}),
+        Handler(commands.Due, handlers.due, _CHANGE, window=handlers.window),
+        Handler(
+            commands.Drop,
+            handlers.drop,
+            {"action": handlers.may_cancel},
+        ),
+        Handler(commands.Reopen, handlers.reopen, {"action": handlers.may_reopen}),
+        Handler(commands.Remind, handlers.remind, {"action": handlers.require_can_remind}),
+        Handler(commands.Follow, handlers.follow),
+    ),
+    records=(
+        Lookup(
+            "action",
+            lookup.find,
+            lookup.suggest,
+            letter="A",
+            which=Text("Which action do you mean?"),
+            within={"poll": handlers.within},
+            began=lambda action: action.opened_at,
+        ),
+        Lookup("owners", lookup.find_owners, lookup.suggest_owners, lookup.as_typed),
+        Lookup(
+            "owners or group", lookup.find_owners_or_group, lookup.suggest_owners_or_group, lookup.as_typed
+        ),
+    ),
+    on={
+        SuspensionEnded: handlers.end_suspension,
+        MemberLeft: handlers.member_left,
+        MembersRemoved: handlers.members_removed,
+    },
+    overview=Overview(
+        waits=(notifications.needs,),
+        sought=(action_items.in_state(Status.OPEN),),
+        lines={
+            Section.COMING: notifications.coming,
+            Section.WORK: notifications.work,
+            Section.TOPICS: notifications.topics,
+        },
+        minutes={
+            "action.added": notifications.minutes_of_added,
+            "action.done": notifications.minutes_of_done,
+        },
+        dates=notifications.dates,
+        page=handlers.on_group_page,
+        shares=notifications.shares,
+    ),
+    entries={
+        "action.added": PublicEntry(Text("Action added")),
+        "action.edited": PublicEntry(Text("Action edited")),
+        "action.assigned": PublicEntry(Text("Action reassigned")),
+        "action.returned": PublicEntry(Text("Action given back")),
+        "action.moved": PublicEntry(Text("New due date of an action")),
+        "action.done": PublicEntry(Text("Action done")),
+        "action.dropped": PublicEntry(Text("Action cancelled")),
+        "action.reopened": PublicEntry(Text("Action opened again")),
+    },
+)

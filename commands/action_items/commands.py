@@ -1,0 +1,264 @@
+"""The commands about actions, as people type them."""
+
+from datetime import datetime
+from typing import Annotated, Protocol
+
+from bot.framework.commands import (
+    Begin,
+    Choice,
+    Command,
+    Line,
+    Lines,
+    Menu,
+    Moment,
+    Record,
+    Right,
+    Scope,
+    Shortcut,
+    Syntax,
+    Whole,
+)
+from bot.i18n import Text
+from storage.action_items import ActionView, Status
+from storage.liaisons import Receiver, Request
+from storage.meetings.meetings import Meeting
+from storage.members.memberships import MemberSeat
+from storage.objections.objections import Objection
+from storage.polls.polls import Poll
+
+Owners = tuple[MemberSeat, ...]
+_line = Line(about=Text("a label to gather actions by"), most=60, needs_name=True)
+_NOTE = 1000
+"""Characters at most."""
+
+
+class Decided(Protocol):
+    """What an action knows of a decision."""
+
+    @property
+    def poll_key(self) -> str: ...
+    @property
+    def is_in_force(self) -> bool: ...
+
+
+class Add(Command):
+    path = "action add"
+    also = (
+        "task",
+        "todo",
+    )
+    short = "action"
+    title, submit = Text("New action"), Text("Add action")
+    begins = (Begin(Text("Action"), Text("Somebody does something by a day."), order=4),)
+    about = Text("Add an action, or see yours")
+    form = ("who", "due")
+    example = Text('/action add "Draft the summary" who:@ben due:friday')
+    sentences = ("{who} to {text} by {due}", "{who} {text} by {due}")
+    shortcut = Shortcut(name=Text("Make action"), about=Text("Make this message an action"), message="text")
+
+    text: Annotated[
+        str,
+        Line(about=Text("what is to be done"), label=Text("What needs to be done?")),
+    ]
+    who: Annotated[
+        Owners | Receiver | None,
+        Record(
+            "owners or group",
+            about=Text("who does it, or nobody for you"),
+            label=Text("Who does it?"),
+            hint=Text("Leave empty if it is you."),
+            syntax=Syntax.PEOPLE,
+        ),
+    ] = None
+    due: Annotated[datetime | None, Moment(about=Text("by when"), label=Text("Due"), day=True)] = None
+    line: Annotated[str, _line] = ""
+    poll: Annotated[
+        Poll | None, Record("poll", about=Text("the closed poll that it follows up"), letter="P")
+    ] = None
+    decision: Annotated[
+        Decided | None,
+        Record("decision", about=Text("the decision that it carries out, such as D-1.7"), letter="D"),
+    ] = None
+    part: Annotated[
+        str,
+        Line(
+            about=Text("the number of a part of that poll"),
+            label=Text("Which part?"),
+            most=20,
+            needs_name=True,
+        ),
+    ] = ""
+    meeting: Annotated[
+        Meeting | None, Record("meeting", about=Text("the meeting that goes on behind it"), hidden=True)
+    ] = None
+
+
+class Mediate(Command):
+    path = "action mediate"
+    title, submit = Text("Ask a mediator"), Text("Add action")
+    about = Text("Ask a person or a group to mediate")
+    form = ("due",)
+    example = Text('/action mediate "Find a date that suits both" who:@ben')
+
+    text: Annotated[str, Line(about=Text("what is to be done"), label=Text("What needs to be done?"))]
+    who: Annotated[
+        Owners | Receiver,
+        Record(
+            "owners or group",
+            about=Text("who does it"),
+            label=Text("Who mediates?"),
+            hint=Text("The name of a member, or of another group."),
+            syntax=Syntax.PEOPLE,
+        ),
+    ]
+    due: Annotated[datetime | None, Moment(about=Text("by when"), label=Text("Due"), day=True)] = None
+    request: Annotated[
+        Request | None, Record("request", about=Text("which request, such as Q-1"), hidden=True)
+    ] = None
+    objection: Annotated[
+        Objection | None, Record("objection", about=Text("which objection, such as O-1"), hidden=True)
+    ] = None
+
+
+class List(Command):
+    path = "action list"
+    also = ("actions",)
+    about = Text("Show open actions")
+    right = Right.ANYONE
+    reads = True
+    window = True
+    pages = ("actions",)
+    menu = Menu.PAGES
+    title = Text("Actions")
+    example = "/action list who:me"
+
+    who: Annotated[
+        Owners | None, Record("owners", about=Text("only those of one person"), syntax=Syntax.PEOPLE)
+    ] = None
+    state: Annotated[
+        Status,
+        Choice(
+            about=Text("open, done or cancelled"),
+            of=Status,
+            labels=(
+                (Status.OPEN, Text("open", context="action")),
+                (Status.DONE, Text("done", context="action")),
+                (Status.CANCELLED, Text("cancelled", context="action")),
+            ),
+            also=(
+                (Status.OPEN, "active, pending, todo, overdue, late"),
+                (Status.DONE, "closed, completed, finished"),
+                (Status.CANCELLED, "dropped, canceled"),
+            ),
+        ),
+    ] = Status.OPEN
+    line: Annotated[str, _line] = ""
+    page: Annotated[int, Whole(about=Text("page of a long list"), least=1, most=1000)] = 1
+
+
+class OfAction(Command):
+    """What is done with one action."""
+
+    right = Right.SEATED
+
+    action: Annotated[ActionView, Record("action", about=Text("which action, such as A-1"))]
+
+
+class Show(OfAction):
+    path = "action show"
+    about = Text("Show an action")
+    right = Right.ANYONE
+    reads = True
+    pages = ("A-",)
+    example = "/action show A-1"
+
+
+class Edit(OfAction):
+    path = "action edit"
+    title, submit = Text("Edit action"), Text("Save")
+    about = Text("Change what an action says")
+    example = Text('/action edit A-1 "Draft the short summary"')
+
+    text: Annotated[str, Line(about=Text("what is to be done"), label=Text("What needs to be done?"))]
+
+
+class Done(OfAction):
+    path = "action done"
+    ends = True
+    title, submit = Text("Mark as done"), Text("Save")
+    about = Text("Mark an action as done")
+    form = ("note",)
+    example = "/action done A-1"
+
+    note: Annotated[str, Lines(about=Text("what came of it"), label=Text("Result"), most=_NOTE)] = ""
+
+
+class Assign(OfAction):
+    path = "action assign"
+    also = ("action to",)
+    title, submit = Text("Reassign"), Text("Reassign")
+    about = Text("Give an action to somebody else")
+    example = "/action assign A-1 @ben"
+
+    who: Annotated[
+        Owners | Receiver,
+        Record(
+            "owners or group", about=Text("who does it"), label=Text("Who does it?"), syntax=Syntax.PEOPLE
+        ),
+    ]
+
+
+class Decline(OfAction):
+    path = "action decline"
+    title = Text("Not me")
+    about = Text("Give an action back")
+    example = "/action decline A-1"
+
+
+class Due(OfAction):
+    path = "action due"
+    also = (
+        "action postpone",
+        "action until",
+    )
+    title, submit = Text("More time"), Text("Save")
+    about = Text("Change when an action is due")
+    form = ("when",)
+    example = Text('/action due A-1 "next friday"')
+
+    when: Annotated[
+        datetime | None, Moment(about=Text("by when"), label=Text("Due"), day=True, moves="due_at")
+    ] = None
+
+
+class Drop(OfAction):
+    path = "action drop"
+    ends = True
+    also = ("action cancel",)
+    title = Text("Cancel action")
+    about = Text("Cancel an action")
+    example = Text('/action drop A-1 "The meeting was cancelled"')
+
+    reason: Annotated[str, Lines(about=Text("why"), most=_NOTE)] = ""
+
+
+class Reopen(OfAction):
+    path = "action reopen"
+    also = ("action open",)
+    title = Text("Open again")
+    about = Text("Open an action again")
+    example = "/action reopen A-1"
+
+
+class Remind(OfAction):
+    path = "action remind"
+    about = Text("Ask how an action is going")
+    right = Right.COORDINATOR
+    example = "/action remind A-1"
+
+
+class Follow(OfAction):
+    path = "action follow"
+    about = Text("An action is late")
+    right = Right.CLOCK
+    scope = Scope.NONE

@@ -1,0 +1,174 @@
+"""How actions and their owners are found by what people type."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from itertools import chain
+
+from bot.errors import Refusal, Why, malformed, not_found
+from bot.framework.feature import Call, Suits, anything
+from bot.i18n import Code, Text, verbatim
+from bot.i18n.input_words import one_of, pattern
+from bot.models.interactions import Suggestion
+from bot.parse.member_names import nobody_called, several_called
+from bot.parse.tokenizer import number_of, split_list
+from commands.action_items import views
+from commands.action_items.commands import Owners
+from storage import action_items, liaisons
+from storage.action_items import ActionView, Status
+from storage.db.normalize import folded, matching
+from storage.liaisons import Receiver
+from storage.members import memberships, people
+from storage.session import Session
+
+SUGGESTED = 25
+_ME = one_of("me myself mine")
+_EVERYBODY = one_of("everybody everyone all us @everyone @here @channel")
+_MOST_TOGETHER = 200
+"""People who have one action together. Each costs the writer's time, and all votes wait for it."""
+_MOST_AS_EVERYBODY = 20
+_AND = r"\s+(?:{and}|&)\s+"
+
+
+def find(call: Call[Session], typed: str, is_key: bool) -> ActionView:
+    """An action of this group. A timer finds those of all groups."""
+    if is_key:
+        found = action_items.find_anywhere(call.tx, typed)
+    else:
+        found = action_items.by_number(call.tx, call.group.id, number_of(typed, "a"))
+    if found is not None and (call.group_or_none is None or found.group_id == call.group.id):
+        return found
+    if (
+        not is_key
+        and typed[:1] in "qQ"
+        and (asked := liaisons.by_number(call.tx, call.group.id, number_of(typed, "q")))
+        and not call.is_outside
+    ):
+        line = Code(f"/request show {asked.short}")
+        raise not_found(
+            Text("{id} is a request between groups. To see it: {line}", id=asked.short, line=line)
+        )
+    named = Text("this action") if is_key else Text("“{typed}”", typed=typed)
+    raise not_found(
+        Text("I cannot find {action} here. To see all: {list}", action=named, list=Code("/action list"))
+    )
+
+
+def suggest(call: Call[Session], typed: str, suits: Suits) -> Sequence[Suggestion]:
+    """Open ones first, the next due of them first."""
+    if call.group_or_none is None:
+        return ()
+    each_state = (action_items.listed(call.tx, call.group.id, state, 4 * SUGGESTED) for state in Status)
+    matches = matching(
+        chain.from_iterable(each_state), typed, suits, lambda each: f"{each.short} {each.text}"
+    )
+    return [Suggestion(each.short, views.entry(each)) for each in matches[:SUGGESTED]]
+
+
+# Who has an action
+
+
+def find_owners(call: Call[Session], typed: str, is_key: bool) -> Owners:
+    """People, parted by commas; a stakeholder group means all its members. Former members are found by a mention.
+    Raises Refusal."""
+    owners = {seat.number: seat for name in split_list(typed) for seat in _named(call, name)}
+    if not owners:
+        raise malformed("who", Text("Nobody is in this stakeholder group. Name somebody."))
+    if len(owners) > _MOST_TOGETHER:
+        raise malformed(
+            "who", Text("An action has {most} people at most. Name who does it.", most=_MOST_TOGETHER)
+        )
+    return tuple(owners.values())
+
+
+def find_owners_or_group(call: Call[Session], typed: str, is_key: bool) -> Owners | Receiver:
+    """People come first. Raises Refusal."""
+    try:
+        return find_owners(call, typed, is_key)
+    except Refusal as nobody:
+        if nobody.why is not Why.NOT_FOUND or typed.startswith(("@", "#")):
+            raise
+        try:
+            receiver: Receiver = call.registry.records["receiver"].find(call, typed, is_key)
+        except Refusal as no_group:
+            if no_group.why is not Why.NOT_FOUND:
+                raise
+            hint = Text("A group without a public page is found only by people who are in it.")
+            raise not_found(
+                Text("{said} {sentence}", said=nobody.text, sentence=hint)
+                if " " in typed and "," not in typed
+                else nobody.text
+            ) from no_group
+        return receiver
+
+
+def as_typed(who: Owners | Receiver) -> str:
+    return who.typed if isinstance(who, Receiver) else ", ".join(f"#{seat.number}" for seat in who)
+
+
+def suggest_owners_or_group(call: Call[Session], typed: str, suits: Suits) -> Sequence[Suggestion]:
+    """Groups once somebody has begun to type."""
+    others = call.registry.records["receiver"].suggest(call, typed, anything) if typed else ()
+    return [*suggest_owners(call, typed, suits), *others][:SUGGESTED]
+
+
+def _named(call: Call[Session], name: str) -> Owners:
+    tx, group = call.tx, call.group
+    if folded(name) in _ME and call.seat_or_none is not None:
+        rows = call.tx.find_named(group.id, f"#{call.seat.number}", None)
+    else:
+        mention = call.request.known.mentions.get(name)
+        rows = call.tx.find_named(group.id, name, mention, member=True)
+    if len(rows) > 1:
+        raise malformed("who", several_called(call, name, rows))
+    if not rows:
+        return _members(call, name)
+    (row,) = rows
+    if row.seat_id is not None:
+        seat = memberships.seat(tx, row.seat_id)
+    else:
+        seat = memberships.latest(tx, group.id, row.person_id) if row.person_id else None
+    if seat is None:
+        known = call.request.known.called(row.account) if row.account and not row.person_id else row.name
+        raise not_found(Text("{name} is not a member of {group}.", name=known, group=group.name))
+    return (seat,)
+
+
+def _members(call: Call[Session], name: str) -> Owners:
+    if folded(name) in _EVERYBODY:
+        raise _whether_everybody(call)
+    try:
+        stakeholder = call.registry.records["stakeholder"].find(call, name, False)
+    except Refusal as unknown:
+        if len(names := pattern(_AND).split(name)) > 1:
+            return tuple(seat for each in names for seat in _named(call, each))
+        raise not_found(nobody_called(call, name)) from unknown
+    return tuple(memberships.speaking_for(call.tx, call.group.id, stakeholder.id))
+
+
+def _whether_everybody(call: Call[Session]) -> Refusal:
+    """What everybody has to do, nobody does. So it is asked whether that is meant."""
+    if memberships.count(call.tx, call.group.id) > _MOST_AS_EVERYBODY:
+        return malformed("who", Text("The group is too large to share one action. Name who does it."))
+    members = [seat.number for seat in memberships.sitting(call.tx, call.group.id) if seat.is_present]
+    everybody = Text("All {n} members", n=len(members)), ", ".join(f"#{number}" for number in members)
+    return malformed(
+        "who",
+        Text("Do all {n} members do this together?", n=len(members)),
+        everybody,
+        (Text("Only me"), "me"),
+    )
+
+
+def suggest_owners(call: Call[Session], typed: str, suits: Suits) -> Sequence[Suggestion]:
+    """For the last one of a list; what stands before it is kept."""
+    if call.group_or_none is None:
+        return ()
+    before, comma, last = typed.rpartition(",")
+    kept = f"{before}, " if comma else ""
+    names = ["me"] if folded(last) in "me" else []
+    names += people.find_like(call.tx, call.group.id, last.strip(), SUGGESTED)
+    suggestions = [Suggestion(kept + name, verbatim(kept + name)) for name in names]
+    if not comma:
+        suggestions += call.registry.records["stakeholder"].suggest(call, typed, anything)
+    return [each for each in suggestions if len(each.value) <= 100][:SUGGESTED]

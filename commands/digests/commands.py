@@ -1,0 +1,92 @@
+"""The commands about *This week* and the digest, as people type them."""
+
+from enum import StrEnum
+from typing import Annotated
+
+from bot.dates.recurrence import Rhythm, read_rhythm
+from bot.dates.rrule import Freq
+from bot.errors import Misread
+from bot.framework.commands import Choice, Command, Line, Menu, Parsed, Record, Right, Scope, Syntax, Whole
+from bot.i18n import Code, Text, alternatives
+from bot.i18n.input_words import one_of
+from storage.digests.schedules import Digest
+
+_NEVER = one_of("never no none stop")
+
+
+class Audience(StrEnum):
+    """Who reads it."""
+
+    CHANNEL = "channel"
+    COORDINATORS = "coordinators"
+
+
+def read_every(typed: str) -> Rhythm | None:
+    """How often it comes; None for "never". Raises ValueError."""
+    if typed.strip().casefold() in _NEVER:
+        return None
+    rhythm = read_rhythm(typed)
+    rule = rhythm.parts
+    if rule.freq is Freq.HOURLY or len(rule.times) > 1:
+        raise Misread(
+            Text("It comes once a day at most. Try {example}.", example=Code(Text("every monday 9:00")))
+        )
+    return rhythm
+
+
+class Schedule(Command):
+    path = "digest schedule"
+    about = Text("Change how often the digest comes")
+    title = Text("Change digest")
+    submit = Text("Save")
+    right = Right.COORDINATOR
+    form = ("every",)
+    example = Text('/digest schedule "every monday 9:00"')
+
+    every: Annotated[
+        Rhythm | None,
+        Parsed(
+            about=Text("every monday 9:00, or never"),
+            label=Text("How often?"),
+            read=read_every,
+            hint=Text(
+                "Try {examples}.", examples=alternatives(Code(Text("every monday 9:00")), Code(Text("never")))
+            ),
+            syntax=Syntax.RECURRENCE,
+        ),
+    ]
+    to: Annotated[
+        Audience,
+        Choice(
+            about=Text("coordinators, or the channel"),
+            of=Audience,
+            labels=((Audience.CHANNEL, Text("The channel")), (Audience.COORDINATORS, Text("Coordinators"))),
+            also=((Audience.CHANNEL, "home, group"), (Audience.COORDINATORS, "me")),
+        ),
+    ] = Audience.COORDINATORS
+
+
+class Now(Command):
+    path = "digest now"
+    also = ("manage digest", "digest show")
+    menu = Menu.MORE
+    managed = Text("Digest")
+    title = Text("This week")
+    about = Text("Show what happened this week")
+    right = Right.SEATED
+    reads = True
+    long = True
+    window = True
+    example = "/digest now"
+
+    period: Annotated[str, Line(about=Text("another time, such as 2027 or july to september"), most=100)] = ""
+    page: Annotated[int, Whole(about=Text("further decisions and polls: 1, 2 …"), most=1000)] = 0
+
+
+class Send(Command):
+    path = "digest send"
+    about = Text("The week or the digest is due")
+    right = Right.CLOCK
+    scope = Scope.NONE
+
+    digest: Annotated[Digest, Record("digest", about=Text("which"))]

@@ -1,0 +1,270 @@
+"""Scheduling and sending of digests. On Mondays the pinned card is also reposted.
+
+Each digest covers the time since the previous one that was sent, and is silent if there is nothing to report. It is a
+timer and a message of its own, so quiet days, absences and the hour of the daily message do not affect it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+from datetime import datetime, timedelta
+
+from bot.addresses import ChannelRef
+from bot.blocks import Block, button
+from bot.dates.recurrence import Rhythm, first, following, settled
+from bot.dates.rrule import Freq
+from bot.engine.execution import press_button
+from bot.errors import malformed, must_differ, not_found
+from bot.framework.feature import Call, GroupBegan, GroupZoneChanged, MessageContext, Registry
+from bot.i18n import Text
+from bot.models.delivery_log import NotificationKind, Reason
+from bot.models.interactions import Reply, View
+from bot.models.members import Group, Role, Stage
+from bot.models.notifications import DAY, MAILED
+from bot.ports import Priority
+from commands.digests import views
+from commands.digests.commands import Audience, Now, Schedule, Send
+from commands.digests.summaries import WEEK, Week, fingerprint, read_week, record_url, select_results
+from storage import audit
+from storage.account import delivery_log, notifications
+from storage.account.delivery_log import Notification
+from storage.digests import pinned_card, schedules
+from storage.digests.schedules import Digest, DigestIssue
+from storage.engine import outbox
+from storage.groups import groups
+from storage.members import memberships, people
+from storage.session import Session
+
+DIGEST = "digest"
+THIS_WEEK = "this week"
+"""Message kinds: the digest for a coordinator, and the weekly digest for a mailing list. The subject is an issue."""
+DEFAULT_RULE = "FREQ=WEEKLY;BYDAY=MO;BYHOUR=9;BYMINUTE=0"
+ISSUE_RETENTION = timedelta(days=60)
+"""An issue is needed until its messages have been sent, or purged as dead letters."""
+
+
+# Scheduling
+
+
+def on_group_began(call: Call[Session], event: GroupBegan) -> None:
+    """Turn both digests on."""
+    for audience in Audience:
+        key, due_at = call.key(), first(Rhythm(DEFAULT_RULE), event.zone, call.at)
+        schedules.add(call.tx, key, event.group_id, audience.value, DEFAULT_RULE, call.at, due_at)
+        _set_timer(call.tx, key, due_at)
+
+
+def on_group_zone_changed(call: Call[Session], event: GroupZoneChanged) -> None:
+    """Move the next digests to their hour in the new time zone."""
+    for audience in Audience:
+        digest = _get_digest(call.tx, call.group.id, audience)
+        if digest.due_at is not None:
+            digest.due_at = following(Rhythm(digest.rule), event.zone, call.at, digest.starts_at)
+            _set_timer(call.tx, digest.key, digest.due_at)
+
+
+def schedule(call: Call[Session], command: Schedule) -> Reply:
+    """Change when the coordinators' digest is sent."""
+    tx, group, every = call.tx, call.group, command.every
+    if command.to is Audience.CHANNEL:  # Scripts may still type it.
+        return Reply.of(
+            Text(
+                "The pinned card is always up to date, and needs no rhythm. By e-mail the week comes on Mondays."
+            )
+        )
+    due_at = first(every, group.zone, call.at) if every else None
+    if every and due_at is None:
+        raise malformed("every", Text("This date never comes."))
+    every = settled(every, group.zone, due_at) if every and due_at else every
+    digest = _get_digest(tx, group.id, command.to)
+    must_differ((digest.rule, digest.due_at), (every.rule if every else "", due_at))
+    audit.append(
+        tx, group.id, "digest.scheduled", call.at, by=call.seat.number,
+        facts={"to": command.to.value, "every": every.rule if every else "never"},
+    )  # fmt: skip
+    digest.rule, digest.starts_at, digest.due_at = every.rule if every else "", call.at, due_at
+    _set_timer(tx, digest.key, due_at)
+    unreached = [box.name for box in _list_coordinators(tx, group.id) if not box.takes(call.at)]
+    return Reply(views.render_schedule(every, group.zone, due_at, unreached))
+
+
+def _set_timer(tx: Session, key: str, due_at: datetime | None) -> None:
+    outbox.cancel_timers(tx, Send.path, key)
+    if due_at is not None:
+        outbox.add_timer(tx, Send.path, key, due_at, Priority.NORMAL)
+
+
+def _get_digest(tx: Session, group_id: int, audience: Audience) -> Digest:
+    return next(digest for digest in schedules.of_group(tx, group_id) if digest.audience == audience)
+
+
+def _list_coordinators(tx: Session, group_id: int) -> Iterator[notifications.Mailbox]:
+    return filter(
+        None, (notifications.mailbox(tx, seat.person_id) for seat in memberships.coordinators(tx, group_id))
+    )
+
+
+# Sending
+
+
+def find(call: Call[Session], typed: str, is_key: bool) -> Digest:
+    """Return the digest of a timer, after locking its group."""
+    found = schedules.by_key(call.tx, typed)
+    if found is None:
+        raise not_found(Text("There is no such digest."))
+    people.lock(call.tx, found.group_id)
+    call.tx.refresh(found)  # It may have changed while this timer waited for the lock.
+    return found
+
+
+def send(call: Call[Session], command: Send) -> Reply:
+    """Issue a due digest and schedule the next. Digests that were missed during downtime are combined into one."""
+    digest, tx, now = command.digest, call.tx, call.at
+    group = people.group_of(tx, digest.group_id)
+    if digest.due_at is None or digest.due_at > now or group.stage is Stage.CLOSED:
+        return Reply(())
+    next_due_at = following(Rhythm(digest.rule), group.zone, now, digest.starts_at)
+    was_due_at, digest.due_at = digest.due_at, next_due_at
+    _set_timer(tx, digest.key, next_due_at)
+
+    previous = schedules.find_latest_issue(tx, digest.id)
+    results = select_results(
+        call.registry, tx, group, now, digest.told_at, previous.results if previous else ()
+    )
+    is_private = digest.audience == Audience.COORDINATORS
+    week = read_week(
+        call.registry,
+        tx,
+        group,
+        now,
+        since=digest.told_at,
+        until=next_due_at,
+        coordinates=is_private,
+        results=results,
+    )
+    issue = None
+    if week.is_news:
+        issue = schedules.add_issue(tx, call.key(), digest, now, results)
+        schedules.purge_issues(tx, digest.id, now - ISSUE_RETENTION)
+    entry = Notification(
+        person_id=None,
+        group_id=group.id,
+        kind=NotificationKind.DIGEST,
+        thing=digest.key,
+        send_at=was_due_at,
+        reason=Reason.SCHEDULED,
+    )
+    if is_private:
+        for box in _list_coordinators(tx, group.id):
+            obstacle = box.find_obstacle(now)
+            _queue(call, DIGEST, issue, replace(entry, person_id=box.person_id), obstacle or box.address)
+        return Reply(())
+
+    homes = groups.homes(tx, group.id)
+    for home in homes:
+        if ChannelRef.parse(home).is_mailing_list:
+            _queue(call, THIS_WEEK, issue, entry, home)
+        else:
+            pinned_card.come_down(tx, group.id, home, now, results=len(results))
+    pinned_card.refresh(tx, group.id)  # Its links to reports come and go with time.
+    # Their planners send the weekly digest at each reader's own hour. This makes sure that every one is running.
+    delivery_log.wake_email_members(tx, group.id, now)
+    return Reply(())
+
+
+def _queue(
+    call: Call[Session], kind: str, issue: DigestIssue | None, entry: Notification, to: str | Reason
+) -> None:
+    """Queue an issue for an address, and log it. Given a reason instead of an address, only log that."""
+    if isinstance(to, Reason):
+        entry = entry.as_dropped(to)
+    elif issue is None:
+        entry = entry.as_dropped(Reason.NOTHING_TO_REPORT)
+    else:
+        outbox.post(call.tx, kind, issue.key, to, call.at, Priority.NORMAL)
+        entry = entry.as_queued(issue.key, to, call.at)
+    delivery_log.save(call.tx, entry, call.at)
+
+
+# Messages
+
+
+def render_issue(context: MessageContext[Session]) -> View | None:
+    """Render an issue for a coordinator or a mailing list: the results of its period, and all else as it is now."""
+    tx, channel = context.tx, ChannelRef.parse(context.address)
+    issue = schedules.find_issue(tx, context.subject)
+    if issue is None:
+        return None
+    digest = schedules.get_by_id(tx, issue.digest_id)
+    group = people.group_of(tx, digest.group_id)
+    reader = people.reader_at(tx, context.address, group)
+    if reader is None or group.stage is Stage.CLOSED:
+        return None
+    week = read_week(
+        context.registry,
+        tx,
+        group,
+        context.at,
+        since=issue.period_start,
+        until=digest.due_at,
+        coordinates=channel.is_private,
+        person=people.person_of_address(tx, context.address) if channel.is_private else None,
+        read_in=channel,
+        by_mail=channel.is_private and channel.platform == MAILED,
+        results=issue.results,
+    )
+    week = replace(week, period=(issue.period_start, issue.period_end))
+    if channel.is_private:
+        blocks = _render_for_coordinator(context.registry, tx, week, digest)
+        return View(blocks, reader, groups=(group.id,))
+    if not week.is_news:  # It is late, and nothing in it is still true.
+        return None
+    return View(views.weekly(week, _format_hash(context.registry, tx, group)), reader, push=views.push(week))
+
+
+def _render_for_coordinator(
+    registry: Registry[Session], tx: Session, week: Week, digest: Digest
+) -> tuple[Block, ...]:
+    """Each issue suggests one more feature, until none is left."""
+    offer = week.offers().shown[digest.sent - 1 : digest.sent]
+    # After weeks without news the period is longer, but all that it reports is from this week.
+    is_recent = week.oldest_result_at is None or week.period[1] - week.oldest_result_at <= WEEK + DAY
+    return views.digest(
+        week,
+        offer,
+        Rhythm(digest.rule) if digest.rule else None,
+        _format_hash(registry, tx, week.group),
+        is_default=digest.rule == DEFAULT_RULE,
+        is_week=_is_weekly(digest) and is_recent,
+    )
+
+
+def _is_weekly(digest: Digest) -> bool:
+    """Return whether it covers a week at a time. One that is turned off does when somebody asks for it."""
+    if not digest.rule:
+        return True
+    rule = Rhythm(digest.rule).parts
+    return rule.freq is Freq.WEEKLY and rule.interval == 1 and len(rule.weekdays) <= 1
+
+
+def _format_hash(registry: Registry[Session], tx: Session, group: Group) -> str:
+    """Return the audit log's latest hash, as a link if the group is public. In a mailbox no operator can change it."""
+    return record_url(registry, tx, group) or fingerprint(tx, group)
+
+
+def show(call: Call[Session], command: Now) -> Reply:
+    """Show a coordinator their digest, and others the weekly digest. For a given period, show its report."""
+    if command.period:
+        return press_button(call, button(Text("Report"), "report show", call.group.id, period=command.period))
+    is_coordinator = call.seat.acts_as is Role.COORDINATOR
+    digest, since = _get_digest(call.tx, call.group.id, Audience.COORDINATORS), call.at - WEEK
+    if is_coordinator and not _is_weekly(digest):
+        since = min(since, digest.told_at)
+    week = read_week(
+        call.registry, call.tx, call.group, call.at, since=since, until=None, coordinates=is_coordinator,
+        person=call.person.id, read_in=call.request.where.home, page=command.page,
+    )  # fmt: skip
+    if is_coordinator:
+        return Reply(_render_for_coordinator(call.registry, call.tx, week, digest))
+    return Reply(views.weekly(week, _format_hash(call.registry, call.tx, call.group)))

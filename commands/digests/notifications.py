@@ -1,0 +1,132 @@
+"""*This week*, for members without a chat: what was decided, what is open, and meetings. Each title is a link."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from datetime import datetime, timedelta
+from typing import Final
+
+from bot.blocks import Block, Heading, Paragraph, Small, button
+from bot.framework.email_updates import News, linked
+from bot.framework.summaries import Item, ReportContext, Section
+from bot.i18n import Arg, Day, Plural, Text, Words, listing
+from bot.models.notifications import DAY
+from bot.rendering.phrases import labelled, lines
+from commands.digests.summaries import WEEK, items_of
+from commands.digests.views import format_period
+from storage.account import notifications
+from storage.members import memberships
+from storage.session import Session
+
+FRESH: Final = timedelta(days=2)
+"""Later it is not sent any more."""
+MOST: Final = 10
+"""Things below one heading. More are counted."""
+
+
+def _find_period(reader: ReportContext[Session]) -> tuple[datetime, datetime] | None:
+    """Return the period of the reader's current weekly digest: from their previous one until their own hour."""
+    box = notifications.mailbox(reader.tx, reader.person or 0)
+    if box is None:
+        return None
+    rhythm = box.weekly_rhythm
+    end = rhythm.get_last_by(rhythm.day(reader.at))
+    if not max(reader.since, reader.at - FRESH) < end <= reader.at:
+        return None
+    prefix = _make_key(reader.group.id, None)
+    sent = [item.thing for item in notifications.list_notified(reader.tx, box.person_id) if item.is_delivered]
+    ends = {datetime.fromisoformat(key.removeprefix(prefix)) for key in sent if key.startswith(prefix)}
+    if start := max(ends - {end}, default=None):
+        # After a change of settings the new hour may follow closely on a digest at the old one.
+        return (start, end) if end - start > FRESH else None
+    # Their first digest also covers those that they missed since joining, such as during an absence.
+    seat = memberships.latest(reader.tx, reader.group.id, box.person_id)
+    joined_at = max(seat.since, end - notifications.REMEMBERED) if seat else end
+    return min(joined_at, rhythm.get_last_by(rhythm.day(end) - DAY)), end
+
+
+def _make_key(group_id: int, end: datetime | None) -> str:
+    return f"weekly {group_id} {end.isoformat() if end else ''}"
+
+
+def this_week(reader: ReportContext[Session]) -> Iterator[News]:
+    """Yield a member's weekly digest, if one is due and has news. Coordinators have their own digest instead."""
+    group, period = reader.group, None if reader.coordinates else _find_period(reader)
+    if period is None:
+        return
+    start, end = period
+    context = replace(reader, since=start, until=end + WEEK)
+    sources = (feature.overview.news for feature in context.registry.features)
+    told = [each for source in sources if source and source is not this_week for each in source(context)]
+    decided, undecided, minutes = (
+        [each for each in told if each.section is section and each.at <= end]
+        for section in (Section.DECIDED, Section.UNDECIDED, Section.MINUTES)
+    )
+    running = items_of(context.registry, replace(context, person=None), Section.OPEN)
+    standing = items_of(context.registry, context, Section.STANDING)
+    # A poll that opens later must not cause a digest that had nothing to report at its time.
+    was_open = any(item.opened_at is not None and item.opened_at <= end for item in running)
+    if not (decided or undecided or minutes or was_open or any(start < item.at <= end for item in standing)):
+        return
+    unvoted = {item.short for item in items_of(context.registry, context, Section.OPEN)}
+    blocks = (
+        *_part(Text("Decided"), [_news(each) for each in decided]),
+        *_part(Text("Not decided"), [_news(each) for each in undecided]),
+        *_part(
+            Text("Open", context="polls"), [_open(group.id, item, item.short in unvoted) for item in running]
+        ),
+        *_part(Text("Meetings"), [_news(each) for each in minutes]),
+        *(Paragraph(_standing(group.id, item, item.label)) for item in standing if item.label),
+        Small(format_period(start, end)),
+    )
+    counts: list[Words] = [
+        each
+        for each in (
+            Plural("{n} decided", "{n} decided", n=len(decided)),
+            Plural("{n} not decided", "{n} not decided", n=len(undecided)),
+            Plural("{n} open", "{n} open", n=len(running), context="polls"),
+        )
+        if each.n
+    ]
+    counts += (Text("minutes of {day}", day=Day(each.at)) for each in minutes[-1:])
+    yield News(
+        key=_make_key(group.id, end),
+        at=end,
+        title=Text("This week"),
+        subject=Text("This week: {what}", what=listing(*counts))
+        if counts
+        else Text("This week in {group}", group=group.name),
+        gist=Text("This week"),
+        blocks=blocks,
+        button=button(Text("Open {group}", group=group.name), "group show", group.id),
+        group=group.id,
+        asks=True,
+        covers=frozenset(each.key for each in (*decided[:MOST], *undecided[:MOST], *minutes[:MOST])),
+    )
+
+
+def _part(title: Words, things: Sequence[Words]) -> Iterator[Block]:
+    if things:
+        yield Heading(title)
+        yield from map(Paragraph, things[:MOST])
+    if more := len(things[MOST:]):
+        yield Paragraph(Text("and {k} more", k=more))
+
+
+def _thing(title: Arg, text: Words) -> Words:
+    return lines(Text("{title}", title=title), text)
+
+
+def _news(update: News) -> Words:
+    assert update.brief is not None, "only the week has none"
+    return _thing(linked(update.title, update.group, update.short), update.brief)
+
+
+def _open(group_id: int, item: Item, waits: bool) -> Words:
+    text = Text("{text} You have not voted yet.", text=item.text) if waits else item.text
+    return _thing(linked(item.title, group_id, item.short), text)
+
+
+def _standing(group_id: int, item: Item, label: Words) -> Words:
+    return labelled(Text("{label}:", label=label), linked(item.text, group_id, item.short))

@@ -1,0 +1,78 @@
+"""A person's own entries in the delivery log, as their settings show them."""
+
+from __future__ import annotations
+
+from typing import Final, assert_never
+
+from bot.blocks import Block, Heading, Paragraph
+from bot.framework.feature import Call
+from bot.i18n import At, Bold, Text, Words
+from bot.models.delivery_log import DeliveryState, NotificationKind, Reason
+from bot.rendering.delivery_log import REASONS
+from bot.rendering.phrases import lines, of_group
+from commands.general.account.notifications import list_needs
+from storage.account import delivery_log, notifications
+from storage.account.delivery_log import Notification
+from storage.groups import groups
+from storage.session import Session
+
+MAX_ENTRIES: Final = 10
+_ABOUT_NEEDS: Final = (NotificationKind.NEW, NotificationKind.REMINDER, NotificationKind.OVERDUE)
+
+
+def render_latest(call: Call[Session]) -> tuple[Block, ...]:
+    """Render the caller's latest entries, or nothing if there are none."""
+    tx, person_id = call.tx, call.person.id
+    entries = delivery_log.list_latest(tx, person_id, MAX_ENTRIES) if person_id is not None else []
+    if not entries or person_id is None or (box := notifications.mailbox(tx, person_id)) is None:
+        return ()
+    pending = list_needs(call.registry, tx, call.at, box)
+    memberships = groups.groups_of(tx, person_id)
+    group_names = {group.id: group.name for group in memberships if len(memberships) > 1}
+    texts = []
+    for entry in entries:
+        if entry.state is DeliveryState.HELD and entry.kind in _ABOUT_NEEDS and entry.thing not in pending:
+            # Voting does not wake the planner, so it has not dropped this yet.
+            has_expired = entry.deadline is not None and entry.deadline <= call.at
+            entry = entry.as_dropped(entry.reason if has_expired else Reason.NOT_NEEDED)
+        text = Text("{title}: {state}", title=Bold(_format_title(entry)), state=_format_state(entry))
+        texts.append(of_group(group_names.get(entry.group_id or 0, ""), text))
+    return Heading(Text("Your latest notifications")), Paragraph(lines(*texts))
+
+
+def _format_title(entry: Notification) -> Words:
+    match entry.kind:
+        case NotificationKind.DIGEST:
+            return Text("Digest")
+        case _ if not entry.short_id:
+            return Text("Notification")
+        case NotificationKind.NEW:
+            return Text("Notice of {id}", id=entry.short_id)
+        case NotificationKind.REMINDER:
+            return Text("Reminder of {id}", id=entry.short_id)
+        case NotificationKind.OVERDUE:
+            return Text("Overdue notice of {id}", id=entry.short_id)
+        case NotificationKind.RESULT:
+            return Text("Outcome of {id}", id=entry.short_id)
+        case NotificationKind.REQUESTED:
+            return Text("Your reminder {id}", id=entry.short_id)
+        case _:
+            assert_never(entry.kind)
+
+
+def _format_state(entry: Notification) -> Words:
+    assert entry.updated_at is not None
+    reason, updated_at = REASONS[entry.reason], At(entry.updated_at)
+    match entry.state:
+        case DeliveryState.HELD:
+            return Text("held until {at}, {reason}", at=At(entry.send_at), reason=reason)
+        case DeliveryState.QUEUED:
+            return Text("queued since {at}, waiting for the platform", at=updated_at)
+        case DeliveryState.SENT:
+            return Text("sent {at}, {reason}", at=updated_at, reason=reason)
+        case DeliveryState.FAILED:
+            return Text("failed {at}, {reason}", at=updated_at, reason=reason)
+        case DeliveryState.DROPPED:
+            return Text("not sent, {reason}", reason=reason)
+        case _:
+            assert_never(entry.state)

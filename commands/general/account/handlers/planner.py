@@ -1,0 +1,370 @@
+"""The notification planner: decides what a person is told now, and what later.
+
+A `Need` is the only statement of what is pending, so nothing has to be cancelled when a vote is cast. Each run
+
+1. turns the needs that the person has not been told of into notifications,
+2. computes a time for each with the rules in `bot.models.delivery_log`,
+3. queues a message if any is due, which takes along whatever may come early,
+4. and stores the rest as held, with a timer for the first of them.
+
+Running it again is always harmless.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
+from datetime import datetime
+from hashlib import sha256
+from typing import Final
+
+from bot.blocks import Paragraph
+from bot.framework.commands import Need
+from bot.framework.email_updates import News
+from bot.framework.feature import Call
+from bot.frozen import frozen
+from bot.i18n import Words
+from bot.models import delivery_log as rules
+from bot.models.delivery_log import NotificationKind, Reason, SendTime
+from bot.models.interactions import Reply
+from bot.models.notifications import DAY, Frequency
+from bot.ports import Priority
+from bot.rendering.reply_json import pack_reply
+from storage.account import delivery_log, notifications
+from storage.account.delivery_log import Notification
+from storage.account.notifications import Mailbox, NotifiedItem
+from storage.engine import outbox
+from storage.members import memberships
+from storage.session import Session
+
+MAX_ITEMS: Final = 20
+"""Items that one message names. If more are due, they get a further message, because "and 3 more" tells nothing."""
+_KEPT_REASONS: Final = (Reason.URGENT, Reason.DOWNTIME)
+"""Times held for these reasons cannot be derived from the needs again, so a later run does not postpone them."""
+
+_DELAYS: Final[tuple[Reason, ...]] = (Reason.AWAY, Reason.DOWNTIME)
+"""These explain why something did not come when it was first due, so they stay in the log whatever happens next."""
+
+
+@frozen
+class _Plan:
+    """A notification, and how it behaves when a message goes out for something else."""
+
+    notification: Notification
+    fingerprint: str
+    may_join: bool = True
+    """It may come early to share that message."""
+    is_optional: bool = False
+    """It is only ever sent that way."""
+
+
+def index_needs(needs: Iterable[Need]) -> dict[str, Need]:
+    """Return needs by the key under which they are planned. Further needs about the same thing get a suffix."""
+    by_key: dict[str, Need] = {}
+    for need in needs:
+        key = need.thing
+        by_key[f"{key} {make_fingerprint(need.text)}" if key in by_key else key] = need
+    return by_key
+
+
+def make_fingerprint(words: Words) -> str:
+    """Return a short hash by which a change of wording is noticed."""
+    return sha256(pack_reply(Reply((Paragraph(words),))).encode()).hexdigest()[:16]
+
+
+def run(
+    call: Call[Session], box: Mailbox, needs: Mapping[str, Need], updates: Sequence[News], *, urgent: bool
+) -> list[str]:
+    """Plan a person's notifications, and queue those that are due.
+
+    Args:
+        call: The timer's call.
+        box: The person's settings.
+        needs: What is pending for them, from `index_needs`.
+        updates: Recent results, minutes and weekly digests, if they are a member by email.
+        urgent: Somebody is waiting for them to hear what is new.
+
+    Returns:
+        The keys of the items that were due, but that no private message can deliver.
+    """
+    tx, now = call.tx, call.at
+    obstacle = box.find_obstacle(now)
+    held = {entry.thing: entry for entry in delivery_log.list_planned(tx, box.person_id)}
+    absences = dict(memberships.absences(tx, box.person_id, now))
+    items = notifications.list_notified(tx, box.person_id)
+    # What never arrived is planned again as soon as the person can be reached.
+    notified = {item.thing: item for item in items if item.is_delivered or obstacle}
+    owed = {entry.thing for entry in held.values() if entry.kind is NotificationKind.NEW}
+    owed |= {item.thing for item in items if item.kind == NotificationKind.NEW and not item.is_delivered}
+    # A timer always fires a little after its time. Planning from just before it keeps that time available.
+    missed = [
+        entry.send_at for entry in held.values() if entry.send_at <= now and entry.reason is not Reason.AWAY
+    ]
+    after = min(missed) - datetime.resolution if missed else now
+
+    planner = _Planner(box, now, after, notified, held, owed, absences, urgent)
+    plans = list(planner.plan(needs, updates))
+    selected = _select(plans, now)
+    if selected:
+        sent = _drop(call, selected, held, obstacle) if obstacle else _queue(call, box, selected, held)
+        # What was announced just now may need a reminder later, and what is overdue needs its next notice.
+        box = box if obstacle else replace(box, told_at=now)
+        planner = replace(planner, box=box, after=now, notified=notified | sent, urgent=False)
+        plans = list(planner.plan(needs, updates))
+    _hold(call, box, [plan.notification for plan in plans if not plan.is_optional], held)
+    return [plan.notification.thing for plan in selected] if obstacle else []
+
+
+@frozen
+class _Planner:
+    """Computes notifications from needs. It reads and writes nothing."""
+
+    box: Mailbox
+    now: datetime
+    after: datetime
+    """The time to plan from. Anything planned up to `now` is due."""
+    notified: Mapping[str, NotifiedItem]
+    held: Mapping[str, Notification]
+    owed: Collection[str]
+    """The keys of announcements that were planned and have not arrived. They are sent even if no longer new."""
+    absences: Mapping[int, datetime | None]
+    """For each of the person's groups: when their absence ends, or None if they are present."""
+    urgent: bool
+
+    def plan(self, needs: Mapping[str, Need], updates: Sequence[News]) -> Iterator[_Plan]:
+        """Yield a plan for everything that the person has not been told."""
+        for key, need in needs.items():
+            yield from map(self._apply_circumstances, self._plan_need(key, need))
+        for update in updates:
+            yield from map(self._apply_circumstances, self._plan_update(update))
+
+    def _plan_need(self, key: str, need: Need) -> Iterator[_Plan]:
+        box, earlier = self.box, self.notified.get(key)
+        fingerprint = need.revision or make_fingerprint(need.text)
+        deadline = min(
+            (at for at in (need.due, need.expires) if at is not None and at > self.now), default=None
+        )
+        is_requested = earlier is not None and earlier.is_repeat_requested
+        is_announced = need.at_once or (box.by_mail and need.has_card) or key in self.owed
+        is_new = is_requested or (is_announced and (earlier is None or earlier.words != fingerprint))
+
+        def make(
+            kind: NotificationKind, time: SendTime, *, may_join: bool = True, is_optional: bool = False
+        ) -> _Plan:
+            notification = Notification(
+                person_id=box.person_id,
+                group_id=need.group,
+                kind=kind,
+                thing=key,
+                short_id=need.short_id,
+                send_at=time[0],
+                deadline=deadline,
+                reason=time[1],
+            )
+            return _Plan(notification, fingerprint, may_join, is_optional)
+
+        if need.due is not None and need.due <= self.now and need.expires is None:
+            after = max(self.after, need.due)
+            if is_new or earlier is None or earlier.told_at < need.due:
+                yield make(
+                    NotificationKind.OVERDUE, self._hurry(rules.get_regular_time(box.rhythm, after), earlier)
+                )
+            else:
+                time = rules.get_overdue_repeat_time(box.rhythm, after, earlier.told_at)
+                is_next_day = box.rhythm.day(time[0]) <= box.rhythm.day(self.now) + DAY
+                yield make(
+                    NotificationKind.OVERDUE, time, may_join=is_next_day and earlier.told_at < self.now
+                )
+            return
+        is_optional = box.by_mail and need.is_minor and not is_requested
+        if is_new and not is_optional:
+            yield make(NotificationKind.NEW, self._get_announcement_time(need, deadline, earlier))
+            return
+        if need.has_reminder and deadline is not None and not self._was_reminded(earlier, deadline):
+            time = rules.get_reminder_time(box.rhythm, self.after, deadline)
+            may_join = rules.counts_as_reminder(box.rhythm, self.now, deadline)
+            yield make(NotificationKind.REMINDER, time, may_join=may_join)
+        if is_new:
+            yield make(NotificationKind.NEW, (self.now + DAY, Reason.SHARED_MESSAGE), is_optional=True)
+
+    def _get_announcement_time(
+        self, need: Need, deadline: datetime | None, earlier: NotifiedItem | None
+    ) -> SendTime:
+        box = self.box
+        if (
+            need.date is not None
+            and deadline
+            and earlier
+            and earlier.deadline
+            and earlier.deadline > self.now
+        ):
+            deadline = min(deadline, earlier.deadline)  # Nobody should turn up at a meeting's former time.
+        if box.by_mail:
+            regular = rules.get_regular_time(box.update_rhythm if need.has_card else box.rhythm, self.after)
+        else:
+            regular = rules.get_regular_time(box.rhythm, self.after, rest_after=box.told_at)
+        send_at, reason = rules.meet_deadline(box.rhythm, self.after, deadline, self._hurry(regular, earlier))
+        if earlier is not None and earlier.place is not None and deadline is not None:
+            send_at = max(send_at, rules.get_earliest_update_time(earlier.told_at, deadline))
+        return send_at, reason
+
+    def _hurry(self, regular: SendTime, earlier: NotifiedItem | None) -> SendTime:
+        if not self.urgent:
+            return regular
+        # Anybody can cause a repeat or a change again and again. So a repeat never causes a second message in a day,
+        # and a changed item is hurried once a day at most.
+        last_message_at = None
+        if earlier is not None:
+            last_message_at = self.box.told_at if earlier.is_repeat_requested else earlier.told_at
+        urgent = rules.get_urgent_time(self.box.rhythm, self.now, last_message_at)
+        return min(regular, urgent, key=lambda time: time[0])
+
+    def _was_reminded(self, earlier: NotifiedItem | None, deadline: datetime) -> bool:
+        if earlier is None or earlier.deadline != deadline:
+            return False
+        return rules.counts_as_reminder(self.box.rhythm, earlier.told_at, deadline)
+
+    def _plan_update(self, update: News) -> Iterator[_Plan]:
+        earlier, fingerprint = self.notified.get(update.key), make_fingerprint(update.gist)
+        if earlier is None or earlier.words != fingerprint:
+            send_at, reason = rules.get_result_time(self.box.update_rhythm, self.after, self.box.told_at)
+            if update.is_summary and self.now - update.at <= rules.LATE_AFTER:
+                send_at, reason = update.at, Reason.SCHEDULED
+            notification = Notification(
+                person_id=self.box.person_id,
+                group_id=update.group,
+                kind=NotificationKind.DIGEST if update.is_summary else NotificationKind.RESULT,
+                thing=update.key,
+                short_id=update.poll or update.short,
+                send_at=send_at,
+                reason=reason,
+            )
+            yield _Plan(notification, fingerprint)
+
+    def _apply_circumstances(self, plan: _Plan) -> _Plan:
+        """Adjust a plan for an absence, an earlier urgent request, and downtime that ended at night."""
+        notification = plan.notification
+        back_at = self._find_return(notification.group_id)
+        if back_at is not None:
+            if notification.send_at < back_at:
+                notification = replace(notification, send_at=back_at, reason=Reason.AWAY)
+            return replace(plan, notification=notification, may_join=False)
+        time = notification.send_at, notification.reason
+        held = self.held.get(notification.thing)
+        if held is not None and held.kind is notification.kind and held.reason in _KEPT_REASONS:
+            time = min((held.send_at, held.reason), time, key=lambda t: t[0])
+        rhythm = self.box.rhythm
+        if self.now - time[0] > rules.LATE_AFTER and not rules.is_daytime(rhythm, self.now):
+            every_day = replace(rhythm, often=Frequency.DAILY, quiet=frozenset())
+            morning = every_day.next(self.now), Reason.DOWNTIME
+            time = (
+                rules.meet_deadline(every_day, self.now, notification.deadline, morning)[0],
+                Reason.DOWNTIME,
+            )
+        return replace(plan, notification=replace(notification, send_at=time[0], reason=time[1]))
+
+    def _find_return(self, group_id: int | None) -> datetime | None:
+        """Return when an absence ends. Something that names no group is held only by an absence from all of them."""
+        if group_id is not None:
+            return self.absences.get(group_id)
+        ends = [end for end in self.absences.values() if end is not None]
+        return min(ends) if ends and len(ends) == len(self.absences) else None
+
+
+def _select(plans: Sequence[_Plan], now: datetime) -> list[_Plan]:
+    """Return what is sent now: everything that is due, and whatever may join it without a further message."""
+    due = {plan.notification.thing: plan for plan in plans if plan.notification.send_at <= now}
+    selected, capacity = dict(due), len(due) + -len(due) % MAX_ITEMS
+    for plan in plans:
+        if plan.may_join and len(selected) < capacity:
+            is_late = plan.notification.reason is Reason.DOWNTIME
+            early = replace(
+                plan.notification, send_at=now, reason=Reason.DOWNTIME if is_late else Reason.SHARED_MESSAGE
+            )
+            selected.setdefault(early.thing, replace(plan, notification=early))
+    order = dict.fromkeys(plan.notification.thing for plan in plans)
+    return [selected[thing] for thing in order if thing in selected]
+
+
+def _queue(
+    call: Call[Session], box: Mailbox, plans: Sequence[_Plan], held: dict[str, Notification]
+) -> dict[str, NotifiedItem]:
+    """Queue the daily message, and return what the person has now been told."""
+    tx, now = call.tx, call.at
+    notifications.start_daily_message(tx, box, now)
+    items = {}
+    for start in range(0, len(plans), MAX_ITEMS):
+        message = f"{box.person_id}/{call.key()}"
+        outbox.post_card(tx, notifications.DAILY, message, box.address, now, Priority.LOW)
+        for place, plan in enumerate(plans[start : start + MAX_ITEMS]):
+            _save(call, plan.notification.as_queued(message, box.address, now), held)
+            items[plan.notification.thing] = _remember(call, plan, message, place)
+    return items
+
+
+def _drop(
+    call: Call[Session], plans: Sequence[_Plan], held: dict[str, Notification], obstacle: Reason
+) -> dict[str, NotifiedItem]:
+    """Log what a person who cannot be reached would have been told."""
+    for plan in plans:
+        _save(call, plan.notification.as_dropped(obstacle), held)
+    return {plan.notification.thing: _remember(call, plan, "", None) for plan in plans}
+
+
+def _remember(call: Call[Session], plan: _Plan, message: str, place: int | None) -> NotifiedItem:
+    notification = plan.notification
+    assert notification.person_id is not None
+    item = NotifiedItem(
+        thing=notification.thing,
+        kind=notification.kind.value,
+        message=message,
+        place=place,
+        words=plan.fingerprint,
+        deadline=notification.deadline,
+        told_at=call.at,
+        is_delivered=bool(message),
+    )
+    notifications.save_notified(call.tx, notification.person_id, item)
+    return item
+
+
+def _hold(
+    call: Call[Session], box: Mailbox, later: Sequence[Notification], held: dict[str, Notification]
+) -> None:
+    """Store what is sent later, drop what is no longer pending, and set the timer for the next run."""
+    for notification in later:
+        _save(call, notification, held)
+    for obsolete in held.values():
+        _drop_obsolete(call, obsolete)
+    if later:
+        delivery_log.wake(call.tx, box.person_id, min(notification.send_at for notification in later))
+
+
+def _save(call: Call[Session], notification: Notification, held: dict[str, Notification]) -> None:
+    """Write a log entry in place of the held one for the same thing, which is removed from `held`."""
+    earlier = held.pop(notification.thing, None)
+    if earlier is not None and _is_missed(earlier, notification, call.at):
+        _drop_obsolete(call, earlier)
+    elif earlier is not None:
+        notification = replace(notification, id=earlier.id, updated_at=earlier.updated_at)
+    if notification != earlier:
+        delivery_log.save(call.tx, notification, call.at)
+
+
+def _is_missed(earlier: Notification, successor: Notification, now: datetime) -> bool:
+    """Return whether a held entry stays in the log, to explain why it did not come when it was first due."""
+    if earlier.reason in _DELAYS:
+        return successor.reason is not earlier.reason
+    return _has_expired(earlier, now)
+
+
+def _has_expired(entry: Notification, now: datetime) -> bool:
+    return entry.deadline is not None and entry.deadline <= now
+
+
+def _drop_obsolete(call: Call[Session], entry: Notification) -> None:
+    if entry.reason in _DELAYS:
+        reason = entry.reason
+    else:  # A running instance would have sent it before the deadline.
+        reason = Reason.DOWNTIME if _has_expired(entry, call.at) else Reason.NOT_NEEDED
+    delivery_log.save(call.tx, entry.as_dropped(reason), call.at)

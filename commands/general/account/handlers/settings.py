@@ -1,0 +1,193 @@
+"""Settings of a person: how often and when we write to them, in which language, by which clock."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Any
+
+from bot.blocks import Button, Buttons, Facts, Heading, Paragraph, State
+from bot.errors import must_differ
+from bot.framework.feature import Call
+from bot.framework.member_events import ProfileSeen
+from bot.i18n import Bold, City, Text, Words, listing, verbatim
+from bot.i18n.catalog import own_name, spoken
+from bot.models.interactions import Door, Field, Form, Reply
+from bot.models.members import heard, is_renamed, reader_of
+from bot.models.notifications import Frequency, Rhythm
+from bot.parse.preferences import filled
+from bot.parse.tokenizer import join_list
+from commands.general.account.commands import WEEKDAYS, Settings, Weekday
+from commands.general.account.handlers import delivery_log
+from storage.account import delivery_log as notifications
+from storage.account import linking
+from storage.account import notifications as news
+from storage.account.notifications import Mailbox
+from storage.members import memberships, people
+from storage.session import Session
+
+_DAYS = tuple(Weekday)
+
+
+def settings(call: Call[Session], command: Settings) -> Reply:
+    if command == Settings():
+        return _page(call)
+    language, zone = command.language, command.zone
+    from_window = call.request.door is Door.FORM
+    if from_window:  # It is filled in: what was left as it is was not chosen.
+        language = None if language == spoken(call.reader.language) else language
+        zone = None if zone == call.reader.zone else zone
+    person_id = call.tx.person_of(call.account, call.person.name, call.at)
+    saved: list[Words] = []
+    box = _mailbox(call, person_id)
+    wanted = (
+        _with_rhythm(call, command, box)
+        if command.messages or command.at or command.quiet or from_window
+        else box
+    )
+    person = call.person
+    must_differ(
+        (box, person.language, person.zone),
+        (wanted, person.language if language is None else language, person.zone if zone is None else zone),
+    )
+    if wanted is not box:
+        news.store_mailbox(call.tx, wanted)
+        saved.append(_frequency_words(_mailbox(call, person_id)))
+        if command.quiet:
+            saved.append(Text("quiet days: {days}", days=_days_words(wanted.rhythm)))
+    if language is not None:
+        people.get_row(call.tx, person_id).language = language
+        saved.append(verbatim(own_name(spoken(language or call.reader.language))))
+    if zone is not None:
+        people.get_row(call.tx, person_id).zone = zone
+        reads = reader_of(replace(call.person, zone=zone), call.group_or_none, known=call.request.known)
+        saved.append(Text("{city}", city=City(reads.zone)))
+    notifications.wake(call.tx, person_id, call.at)
+    what, *others = saved
+    for other in others:
+        what = Text("{what}, {other}", what=what, other=other)
+    reply = Reply((State(Text("Saved:"), Text("{what}.", what=what)),))
+    return replace(reply, reader=replace(call.reader, language=language)) if language else reply
+
+
+def profile_seen(call: Call[Session], event: ProfileSeen) -> None:
+    """Keeps what the platform says of somebody whom we know."""
+    tx, account, known = call.tx, event.account, call.request.known
+    person_id = people.person_at(tx, account)
+    if person_id is None or (person := people.person(tx, person_id)) is None:
+        return
+    if is_renamed(account, person, known):
+        memberships.rename(tx, account, person_id, person.name, known.name)
+    locale, zone = heard(account, person, known)
+    if (locale, zone) != (person.heard_locale, person.heard_zone):
+        people.hear(tx, person_id, locale, zone)
+    if zone != person.heard_zone:
+        notifications.wake(tx, person_id, call.at)
+
+
+def _with_rhythm(call: Call[Session], command: Settings, box: Mailbox) -> Mailbox:
+    """When they get messages. A form also says that no day is quiet; a typed line leaves out what stays."""
+    days = frozenset(map(_DAYS.index, command.quiet))
+    rhythm = replace(
+        box.rhythm,
+        often=command.messages or box.rhythm.often,
+        hour=int(command.at) if command.at else box.rhythm.hour,
+        quiet=days if days or call.request.door is Door.FORM else box.rhythm.quiet,
+    )
+    return replace(box, rhythm=rhythm, chosen=True, invited=True, refused_at=None)
+
+
+def _mailbox(call: Call[Session], person_id: int | None) -> Mailbox:
+    """Theirs, or the usual one for somebody who has chosen nothing yet."""
+    account = call.account  # Raises Refusal for the public.
+    box = None if person_id is None else news.mailbox(call.tx, person_id)
+    return box or Mailbox(
+        person_id=person_id or 0,
+        name=call.person.name,
+        reader=call.reader,
+        account=account,
+        rhythm=Rhythm(call.reader.zone),
+        chosen=False,
+        invited=False,
+        told_at=None,
+        refused_at=None,
+    )
+
+
+# What is shown
+
+
+def _page(call: Call[Session]) -> Reply:
+    person_id = call.person.id
+    accounts = [call.account] if person_id is None else linking.accounts(call.tx, person_id)
+    box = _mailbox(call, person_id)
+    rhythm = box.rhythm
+    lines = (
+        (Text("Messages from me"), _frequency_words(box)),
+        (Text("Quiet days"), _days_words(rhythm) if rhythm.quiet else Text("none", context="days")),
+    )
+    own = Text(
+        "{language_label} {language}. {zone_label} {zone}",
+        language_label=Bold(Text("Language:")),
+        language=own_name(spoken(call.reader.language)),
+        zone_label=Bold(Text("Time zone:")),
+        zone=City(call.reader.zone),
+    )
+    names = listing(*dict.fromkeys(account.platform.capitalize() for account in accounts))
+    buttons = [
+        Button(Text("Change settings"), Settings.path, (("window", "yes"),)),
+        Button(Text("Use another account"), "member link"),
+    ]
+    if len(accounts) > 1:
+        buttons.append(Button(Text("Remove account"), "member unlink"))
+    return Reply(
+        (
+            Heading(Text("Settings")),
+            Facts(lines),
+            Paragraph(own),
+            Facts(((Text("Accounts"), Text("{names}", names=names)),)),
+            Buttons(tuple(buttons)),
+            *delivery_log.render_latest(call),
+        )
+    )
+
+
+def _frequency_words(box: Mailbox) -> Text:
+    rhythm = box.rhythm
+    hour = f"{rhythm.hour}:00"
+    match rhythm.often:
+        case Frequency.DAILY:
+            return Text("once a day, {hour}", hour=hour)
+        case Frequency.WEEKLY:
+            return Text("once a week, {hour}", hour=hour)
+        case Frequency.CHANNEL:
+            return Text("No e-mails") if box.by_mail else Text("only in the channel")
+
+
+def _days_words(rhythm: Rhythm) -> Text:
+    named = [name for number, (_, name) in enumerate(WEEKDAYS) if number in rhythm.quiet]
+    return Text("{days}", days=listing(*named))
+
+
+def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
+    """Filled in with the settings as they are."""
+    rhythm = _mailbox(call, call.person.id).rhythm
+    quiet = join_list(day.value for number, day in enumerate(_DAYS) if number in rhythm.quiet)
+    now = {"messages": rhythm.often.value, "at": str(rhythm.hour), "quiet": quiet}
+    fields = (
+        replace(each, value=each.value or now[each.name], required=each.name != "quiet")
+        if each.name in now
+        else filled(each, call.reader.language, call.reader.zone)
+        for each in form.fields
+    )
+    form = replace(form, fields=tuple(fields))
+    return form.map_fields(_without_channel) if _mailbox(call, call.person.id).by_mail else form
+
+
+def _without_channel(field: Field) -> Field:
+    """No channel names people who have only e-mail."""
+    choices = (
+        replace(each, label=Text("No e-mails")) if each.value == Frequency.CHANNEL else each
+        for each in field.choices
+    )
+    return replace(field, choices=tuple(choices))

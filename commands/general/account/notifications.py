@@ -1,0 +1,266 @@
+"""The daily message, which carries a person's notifications from all their groups, and the timers that plan it.
+
+People whom no private message reaches are named on the pinned card instead.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import replace
+from datetime import datetime
+from itertools import islice
+
+from bot.addresses import AccountRef
+from bot.blocks import Paragraph, State
+from bot.errors import not_found
+from bot.framework.commands import Need
+from bot.framework.feature import (
+    ButtonPressed,
+    Call,
+    GroupZoneChanged,
+    MembersChanged,
+    MessageContext,
+    Registry,
+)
+from bot.framework.member_events import MemberGone
+from bot.framework.summaries import Item, ReportContext
+from bot.i18n import Text, Words, listing
+from bot.models.delivery_log import REMINDER_WINDOW, NotificationKind
+from bot.models.interactions import Reply, View
+from bot.models.members import Group, Person
+from bot.models.notifications import DAY, MAILED
+from bot.parse.values import KEY_MARK
+from bot.rendering.reply_json import pack_reply, unpack_reply
+from commands.general.account.commands import CheckNamed, Plan, PlanUrgently, Refused, WakeMany
+from commands.general.account.handlers import email_updates, planner
+from commands.general.account.views import inbox as views
+from storage.account import delivery_log, linking, notifications
+from storage.account.notifications import Mailbox, NotifiedItem
+from storage.digests import mentions, pinned_card
+from storage.engine import outbox
+from storage.groups import groups
+from storage.members import memberships, people
+from storage.session import Session
+
+MAX_NAMED = 10
+"""People that the pinned card names."""
+_NO_ACCOUNT = AccountRef(MAILED, "", "")
+"""Stands in for somebody who has not joined yet, so that the log can say what they missed."""
+
+
+# Planning
+
+
+def get_mailbox(call: Call[Session], typed: str, is_key: bool) -> Mailbox:
+    """Return a person's settings by their id or private address, and lock them against other instances' timers."""
+    person_id = int(typed) if typed.isdecimal() else people.person_of_address(call.tx, typed)
+    box = notifications.lock_mailbox(call.tx, person_id) if person_id is not None else None
+    if box is None:
+        raise not_found(Text("There is no such person."))
+    return box
+
+
+def plan(call: Call[Session], command: Plan | PlanUrgently) -> Reply:
+    """Run a person's planner."""
+    tx, now, box = call.tx, call.at, command.person
+    needs = list_needs(call.registry, tx, now, box)
+    updates = email_updates.of_person(call.registry, tx, box, now)
+    undelivered = planner.run(call, box, needs, updates, urgent=isinstance(command, PlanUrgently))
+    _name_on_pinned_cards(tx, now, box, [needs[key] for key in undelivered if key in needs])
+    if box.takes_mail(now) and memberships.absences(tx, box.person_id, now):
+        # The weekly digest is due at the reader's own hour, which no group's timer knows.
+        delivery_log.wake(tx, box.person_id, box.weekly_rhythm.next(now))
+    elif box.had_today(now):
+        _refresh_messages(
+            tx, (item for item in notifications.list_displayed(tx, box.person_id) if _is_stale(item, needs))
+        )
+    return Reply(())
+
+
+def _is_stale(item: NotifiedItem, needs: dict[str, Need]) -> bool:
+    return item.thing not in needs and not item.line
+
+
+def wake_many(call: Call[Session], command: WakeMany) -> Reply:
+    """Wake one batch of a large audience."""
+    delivery_log.wake_batch(call.tx, command.batch, call.at)
+    return Reply(())
+
+
+def on_members_changed(call: Call[Session], event: MembersChanged) -> None:
+    """Plan again for people who joined, or whose role or absence changed."""
+    delivery_log.wake_participants(call.tx, call.group.id, event.participants, call.at)
+
+
+def on_group_zone_changed(call: Call[Session], event: GroupZoneChanged) -> None:
+    """Plan again for all members, because those without a time zone of their own follow the group's."""
+    delivery_log.wake_members(call.tx, call.group.id, call.at)
+
+
+def list_needs(registry: Registry[Session], tx: Session, now: datetime, box: Mailbox) -> dict[str, Need]:
+    """Return what is pending for a person as the planner sees it, by key and most urgent first."""
+    person = Person(box.person_id, box.name, box.reader.language, box.reader.zone)
+    reader, group = replace(box.reader, now=now), _find_only_group(tx, box)
+    return planner.index_needs(
+        registry.waiting_for(tx, now, person, box.account or _NO_ACCOUNT, reader, group)
+    )
+
+
+def _find_only_group(tx: Session, box: Mailbox) -> Group | None:
+    """Return the person's group if they have only one. Items then need not name it."""
+    memberships = groups.groups_of(tx, box.person_id)
+    return people.group_of(tx, memberships[0].id) if len(memberships) == 1 else None
+
+
+# The message
+
+
+def render_message(context: MessageContext[Session]) -> View | None:
+    """Render a daily message from what is still pending. Return None if nothing is left before it is first sent."""
+    tx = context.tx
+    box = notifications.mailbox(tx, int(context.subject.partition("/")[0]))
+    if box is None:
+        return None
+    items = [
+        item for item in notifications.list_displayed(tx, box.person_id) if item.message == context.subject
+    ]
+    needs = list_needs(context.registry, tx, context.at, box)
+    shown: list[Need | Paragraph] = []
+    for item in items:
+        if (need := needs.get(item.thing)) is not None:
+            shown.append(
+                need.as_reminder if need.as_reminder and item.kind == NotificationKind.REMINDER else need
+            )
+        elif item.line:
+            shown.extend(block for block in unpack_reply(item.line).blocks if isinstance(block, Paragraph))
+    keys = {item.thing for item in items}
+    recent = (
+        email_updates.of_person(context.registry, tx, box, items[0].told_at) if keys - needs.keys() else []
+    )
+    updates = [update for update in recent if update.key in keys]
+    if not (
+        shown or updates or outbox.posted_card(tx, notifications.DAILY, context.subject, context.address)
+    ):
+        return None
+    group = _find_only_group(tx, box)
+    blocks = views.daily(shown, group.name if group else "", has_foot=box.is_first or box.by_mail)
+    pending = [need for need in shown if isinstance(need, Need)]
+    view = View(
+        blocks if shown or not updates else (),
+        box.reader,
+        push=views.push(shown),
+        dates=tuple(need.date for need in pending if need.date is not None),
+        asks_several=len(pending) > 1,
+        is_silent=not any(need.buttons for need in pending),
+        mentioned=frozenset((keys & needs.keys()) | {update.key for update in updates}),
+    )
+    return email_updates.added_to(tx, view, box, shown, updates) if box.by_mail else view
+
+
+def on_button_pressed(call: Call[Session], event: ButtonPressed) -> None:
+    """Shrink an item of the daily message to one line once the person has dealt with it."""
+    tx, person_id = call.tx, call.person.id
+    if person_id is None:
+        return
+    given = {name: value.removeprefix(KEY_MARK) for name, value in call.request.given.items()}
+    keys = {*given.values(), f"{call.request.path} {given.get('group')}"}
+    line = event.reply.brief or _find_first_line(event.reply)
+    items = notifications.list_displayed(tx, person_id)
+    for item in items:
+        if line is not None and not keys.isdisjoint((item.thing, item.thing.partition(" ")[0])):
+            notifications.set_line(tx, person_id, item.thing, pack_reply(Reply((Paragraph(line),))))
+    _refresh_messages(tx, items)
+
+
+def on_member_gone(call: Call[Session], event: MemberGone) -> None:
+    """Remove a group's items from the message of somebody who has left its channel."""
+    tx, seat = call.tx, memberships.by_number(call.tx, call.group.id, event.participant)
+    if seat is None:
+        return
+    items = notifications.list_displayed(tx, seat.person_id)
+    for item in items:
+        if item.line:  # A line does not say which group it is from.
+            notifications.set_line(tx, seat.person_id, item.thing, "")
+    _refresh_messages(tx, items)
+
+
+def _refresh_messages(tx: Session, items: Iterable[NotifiedItem]) -> None:
+    for message in sorted({item.message for item in items}):
+        outbox.refresh_cards(tx, notifications.DAILY, message)
+
+
+def _find_first_line(reply: Reply) -> Words | None:
+    for block in reply.instead or reply.blocks:
+        if isinstance(block, Paragraph):
+            return block.text
+        if isinstance(block, State):
+            return block.line
+    return None
+
+
+# People whom no private message reaches
+
+
+def mark_refused(call: Call[Session], command: Refused) -> Reply:
+    """Record that a person blocks the bot or that their address bounces. The pinned card names them from now on."""
+    tx, now = call.tx, call.at
+    box = replace(command.person, told_at=None, refused_at=now)
+    notifications.store_mailbox(tx, box)
+    _name_on_pinned_cards(tx, now, box, list_needs(call.registry, tx, now, box).values())
+    return Reply(())
+
+
+def _is_named_for(need: Need, now: datetime) -> bool:
+    """Return whether a channel names somebody for a need. The planner also sees needs that are far off."""
+    return need.names and (need.at_once or (need.due is not None and need.due <= now + REMINDER_WINDOW))
+
+
+def _name_on_pinned_cards(tx: Session, now: datetime, box: Mailbox, needs: Iterable[Need]) -> None:
+    if box.account is None:
+        return
+    for group_id in {need.group for need in needs if need.group is not None and _is_named_for(need, now)}:
+        mentions.add(tx, group_id, box.person_id)
+        pinned_card.refresh(tx, group_id)
+        outbox.cancel_timers(tx, CheckNamed.path, str(group_id))
+        outbox.add_timer(tx, CheckNamed.path, str(group_id), now + DAY)
+
+
+def get_group(call: Call[Session], typed: str, is_key: bool) -> Group:
+    """Return the group of a timer."""
+    return people.group_of(call.tx, int(typed))
+
+
+def check_named(call: Call[Session], command: CheckNamed) -> Reply:
+    """Stop naming people who have nothing left to do. This repeats daily while anybody is named."""
+    tx, group = call.tx, command.channels
+    for person_id in mentions.persons(tx, group.id):
+        if not _is_awaited(call.registry, tx, call.at, person_id, group.id):
+            mentions.forget(tx, group.id, person_id)
+            pinned_card.refresh(tx, group.id)
+    if mentions.persons(tx, group.id):
+        outbox.add_timer(tx, CheckNamed.path, str(group.id), call.at + DAY)
+    return Reply(())
+
+
+def _is_awaited(
+    registry: Registry[Session], tx: Session, now: datetime, person_id: int, group_id: int
+) -> bool:
+    box = notifications.mailbox(tx, person_id)
+    if box is None or box.account is None or box.takes(now):
+        return False
+    needs = list_needs(registry, tx, now, box).values()
+    return any(need.group == group_id and _is_named_for(need, now) for need in needs)
+
+
+def list_named(context: ReportContext[Session]) -> Iterable[Item]:
+    """Yield the pinned card's line that names people who have something pending."""
+    tx, group_id = context.tx, context.group.id
+    accounts = (
+        account
+        for person_id in mentions.persons(tx, group_id)
+        for account in linking.accounts(tx, person_id)
+        if account.platform == context.platform
+        and _is_awaited(context.registry, tx, context.at, person_id, group_id)
+    )
+    if shown := [*islice(accounts, MAX_NAMED)]:
+        yield Item(context.at, Text("{people}, something waits for you.", people=listing(*shown)))

@@ -1,0 +1,50 @@
+"""What is stored of a person: told, given to them, and erased when they say so, or have long been in no group."""
+
+from __future__ import annotations
+
+from bot.framework.feature import Feature, Handler, Lookup, Message, Overview, PollEnded
+from bot.i18n import Text
+from commands.general.account.privacy import commands, jobs
+from commands.general.account.privacy.handlers.erasure import (
+    ANONYMIZED,
+    ERASED,
+    anonymize,
+    erase,
+    find_offline_member,
+    may_erase,
+    poll_ended,
+)
+from commands.general.account.privacy.handlers.show import export, privacy
+from storage.account import retention as warnings
+from storage.session import Session
+
+feature = Feature[Session](
+    name="privacy",
+    about=Text("what I store about you, and how to get it and to erase it"),
+    commands=(
+        Handler(commands.Privacy, privacy),
+        Handler(commands.Export, export),
+        Handler(commands.Erase, erase, possible=may_erase),
+        Handler(commands.Anonymize, anonymize),
+        Handler(commands.Keep, jobs.keep),
+        Handler(commands.Sweep, jobs.sweep),
+        Handler(commands.Warned, jobs.warned),
+        Handler(commands.Forget, jobs.forget),
+    ),
+    records=(
+        Lookup(
+            commands.OFFLINE_MEMBER,
+            find_offline_member,
+            lambda call, typed, suits: (),
+            lambda seat: str(seat.name),
+        ),
+        Lookup(commands.SUBJECT, lambda call, typed, is_key: typed, lambda call, typed, suits: (), str),
+    ),
+    messages=(
+        Message(jobs.WARNING, jobs.warning),
+        Message(jobs.UNREACHED, jobs.unreached),
+    ),
+    overview=Overview(waits=(jobs.needs,), sought=(warnings.WARNED,)),
+    entries={ERASED: Text("Data erased"), ANONYMIZED: Text("Erasure by a coordinator")},
+    on={PollEnded: poll_ended},
+)

@@ -1,0 +1,112 @@
+"""The commands about what is stored of oneself, as people type them."""
+
+from typing import Annotated
+
+from bot.framework.commands import Command, Menu, Record, Right, Scope, Whole
+from bot.i18n import Text
+from bot.models.auth import AuthLevel
+from storage.account import retention
+from storage.members.memberships import MemberSeat
+
+
+class Privacy(Command):
+    path = "privacy"
+    menu = Menu.MORE
+    title = Text("My data")
+    about = Text("See what is kept about you")
+    right = Right.ANYONE
+    scope = Scope.NONE
+    reads = True
+    example = "/privacy"
+
+
+class Export(Command):
+    path = "privacy export"
+    about = Text("Get a copy of your data")
+    right = Right.ANYONE
+    scope = Scope.NONE
+    reads = True
+    example = "/privacy export"
+
+    page: Annotated[int, Whole(about=Text("which page"), least=1)] = 1
+
+
+class Erase(Command):
+    path = "privacy erase"
+    min_auth = AuthLevel.VERIFIED
+    about = Text("Erase your data for good")
+    right = Right.ANYONE
+    scope = Scope.NONE
+    long = True
+    asks = Text(
+        "Your name, accounts and reasons go. Votes, polls and actions stay, with a number in place of your name."
+        " This cannot be undone."
+    )
+    always_asks = True
+    submit = Text("Erase my data")
+    example = "/privacy erase"
+
+
+OFFLINE_MEMBER = "member without an account"
+
+
+class Anonymize(Command):
+    path = "privacy anonymise"
+    title, submit = Text("Erase a member"), Text("Erase their data")
+    about = Text("Erase a member who has neither email nor chat")
+    menu = Menu.MANAGE
+    right = Right.COORDINATOR
+    long = True
+    asks = Text(
+        "They leave the group, and a number replaces their name. Their votes stay. This cannot be undone."
+    )
+    always_asks = True
+    example = '/privacy anonymise "Kofi"'
+
+    member: Annotated[
+        MemberSeat,
+        Record(
+            OFFLINE_MEMBER,
+            about=Text("the name of a current or former member"),
+            label=Text("Who?"),
+            bare=True,
+        ),
+    ]
+
+
+class Keep(Command):
+    path = "privacy keep"
+    title = submit = Text("Keep my data")
+    about = Text("Keep your data though you are in no group")
+    right = Right.ANYONE
+    scope = Scope.NONE
+    example = "/privacy keep"
+
+
+# Timers, where the operator has set CONVENOR_FORGET
+
+SUBJECT = "privacy subject"
+
+
+class OfPerson(Command):
+    right = Right.CLOCK
+    scope = Scope.NONE
+
+    person: Annotated[str, Record(SUBJECT, about=Text("who"))]
+
+
+class Sweep(OfPerson):
+    path = retention.SWEEP
+    about = Text("Who has long been in no group is warned")
+    long = True
+
+
+class Warned(OfPerson):
+    path = "privacy warned"
+    about = Text("The warning has arrived")
+
+
+class Forget(OfPerson):
+    path = "privacy forget"
+    about = Text("Who was warned is erased")
+    long = True

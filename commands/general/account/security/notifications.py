@@ -1,0 +1,76 @@
+"""Messages about the security of an account."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from bot.addresses import AccountRef
+from bot.blocks import Button, Buttons, Paragraph, Style
+from bot.framework.buttons import INBOX
+from bot.framework.feature import MessageContext
+from bot.i18n import Text, When
+from bot.models.interactions import DirectEmail, Reader, View
+from bot.models.members import reader_of
+from storage.account import email_changes
+from storage.members import people
+from storage.session import Session
+
+EMAIL_ADDED: Final = "email added"
+"""To a person's other accounts. Its subject is the browser account that got its first address."""
+
+
+def _get_reader(tx: Session, person_id: int | None) -> Reader:
+    person = people.person(tx, person_id or 0)
+    return reader_of(person) if person else Reader()
+
+
+def render_email_changed(context: MessageContext[Session]) -> View | None:
+    """Render the notice to a previous address, with the link that reverses the change."""
+    tx, web, change = context.tx, context.registry.web, email_changes.find_by_key(context.tx, context.subject)
+    if web is None or change is None:
+        return None
+    account = AccountRef.parse(change.account)
+    previous = web.find_previous_address(tx, account, change.key, change.expires_at)
+    if previous is None:
+        return None
+    changed = Text(
+        "The email address of your Convenor account was changed to {address}. If you did this, ignore this email.",
+        address=web.address_of(tx, account),
+    )
+    advice = Text(
+        "If you did not, reverse the change before {when}. That also signs everyone out of your account.",
+        when=When(change.expires_at),
+    )
+    return View(
+        (Paragraph(changed), Paragraph(advice)),
+        _get_reader(tx, people.person_at(tx, account)),
+        push=Text("Your email address was changed"),
+        direct_email=DirectEmail(
+            previous, Text("Reverse the change"), web.make_revert_url(account, change.key)
+        ),
+    )
+
+
+def render_email_added(context: MessageContext[Session]) -> View | None:
+    """Render the notice that a linked browser account can now be opened from a mailbox."""
+    tx, web, account = context.tx, context.registry.web, AccountRef.parse(context.subject)
+    person_id = people.person_at(tx, account)
+    if web is None or person_id is None or person_id != people.person_of_address(tx, context.address):
+        return None
+    text = Text(
+        "The email address {address} can now sign in as you. If you did not add it, remove that account.",
+        address=web.address_of(tx, account),
+    )
+    remove = Button(Text("Remove account"), "member unlink", (("account", str(account)),))
+    return View((Paragraph(text), Buttons((remove,))), _get_reader(tx, person_id))
+
+
+def render_sign_in_link(context: MessageContext[Session]) -> View:
+    """Render an email whose only purpose is to sign its reader in."""
+    text = Text("With this link you get in, once. It is good for 30 days.")
+    return View(
+        (Paragraph(text), Buttons((Button(Text("Open my inbox"), INBOX, style=Style.PRIMARY),))),
+        _get_reader(context.tx, people.person_of_address(context.tx, context.address)),
+        push=Text("Open your inbox in Convenor"),
+        is_sign_in=True,
+    )

@@ -1,0 +1,101 @@
+"""What the help looks like."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import TypeVar
+
+from bot.blocks import Block, Button, Facts, Heading, Paragraph, Small
+from bot.framework.buttons import menu
+from bot.framework.commands import Command
+from bot.framework.signature import GROUP, spec_of
+from bot.i18n import Code, Text, Words, listing
+from bot.models.interactions import Reply
+from bot.rendering.phrases import labelled, lines, said, who
+from commands.general.account.views.help_topics import Term
+from storage.groups.glossary import Word
+
+T = TypeVar("T")
+MOST_ROWS, FIRST_ROWS = 5, 3
+"""Lines of a list in the help: all of them up to so many, else the first ones and the names of the rest."""
+
+
+# Help
+
+
+def overview(commands: Sequence[tuple[str, Words]], more: Sequence[Button]) -> Reply:
+    """`commands`: the short names that are worth knowing, and what they do. `more` have no other button."""
+    lines: Words = Text("")
+    for number, (name, about) in enumerate(commands):
+        line = Text("{name} {about}", name=Code(f"/{name}"), about=about)
+        lines = Text("{above}\n{below}", above=lines, below=line) if number else line
+    return Reply(
+        (
+            Heading(Text("What you can do")),
+            Paragraph(lines),
+            Small(Text("Most things have a button where you see them.")),
+            menu(Text("More commands"), more),
+        )
+    )
+
+
+def topic(noun: str, commands: Sequence[type[Command]]) -> Reply:
+    """A word of the list, with its commands."""
+    if len(commands) == 1:
+        return command(commands[0])
+    shown, rest = _split(commands)
+    blocks: list[Block] = [
+        Heading(_code(f"/{noun}")),
+        Facts(tuple((_code(f"/{each.path}"), each.about) for each in shown)),
+    ]
+    if rest:
+        verbs = listing(*(Code(each.path.partition(" ")[2]) for each in rest))
+        blocks.append(Paragraph(Text("Also: {commands}.", commands=verbs)))
+    example = next((each.example for each in commands if each.example), "")
+    return Reply((*blocks, *_example(example)))
+
+
+def _example(line: str | Text) -> tuple[Paragraph, ...]:
+    return (Paragraph(Text("For example: {example}", example=Code(line))),) if line else ()
+
+
+def meaning(term: Term) -> Reply:
+    """What a word means that people meet here."""
+    return Reply((Heading(term.word), Paragraph(term.about), *_example(term.example)))
+
+
+def own_meanings(words: Sequence[tuple[str, Word]]) -> list[Block]:
+    """What groups say of a word, each with the name of the group."""
+    blocks: list[Block] = []
+    for group, word in words[:MOST_ROWS]:
+        blocks += (
+            Paragraph(labelled(Text("In {group}:", group=group), said(word.meaning))),
+            Small(Text("Explained by {name}.", name=who(word.name))),
+        )
+    return blocks
+
+
+def command(shown: type[Command]) -> Reply:
+    blocks: list[Block] = [Heading(_code(f"/{shown.short or shown.path}")), Paragraph(shown.about)]
+    params = [each for each in spec_of(shown).params if each.name != GROUP and not each.kind.hidden]
+    # What one must give comes first.
+    first, rest = _split(sorted(params, key=lambda param: not param.required))
+    if first:
+        descriptions = (
+            Text("{name} {about}", name=Code(f"{param.name}:"), about=param.kind.about) for param in first
+        )
+        blocks.append(Paragraph(lines(*descriptions)))
+    if rest:
+        names = listing(*(Code(f"{param.name}:") for param in rest))
+        blocks.append(Paragraph(Text("Also: {parameters}.", parameters=names)))
+    return Reply((*blocks, *_example(shown.example)))
+
+
+def _split(rows: Sequence[T]) -> tuple[Sequence[T], Sequence[T]]:
+    """The rows that are shown in full, and those that are only named."""
+    first = len(rows) if len(rows) <= MOST_ROWS else FIRST_ROWS
+    return rows[:first], rows[first:]
+
+
+def _code(text: str) -> Text:
+    return Text("{code}", code=Code(text))

@@ -1,0 +1,101 @@
+"""Words that `/help` explains: what they mean, and a line that shows it."""
+
+from __future__ import annotations
+
+from bot.frozen import frozen
+from bot.i18n import Text
+from bot.i18n.catalog import translate
+from bot.i18n.input_words import in_english, means
+
+
+@frozen
+class Term:
+    word: Text
+    about: Text
+    example: Text
+
+    def named(self, language: str) -> str:
+        """As people type it."""
+        return translate(self.word.source, language).casefold()
+
+
+GLOSSARY = (
+    Term(
+        Text("Quorum"),
+        Text("So many people must vote. If fewer do, there is no result."),
+        Text('/poll "Send the report?" quorum:1/2'),
+    ),
+    Term(
+        Text("Majority"),
+        Text("More yes than no. Abstaining does not count."),
+        Text('/poll "Send the report?" friday'),
+    ),
+    Term(
+        Text("Consent"),
+        Text("A proposal passes unless somebody objects and says why."),
+        Text('/poll "Adopt the draft?" method:consent'),
+    ),
+    Term(
+        Text("Consensus"),
+        Text(
+            "In a call for consensus, members who do not reply count as agreeing. One open objection blocks it."
+        ),
+        Text('/call "Adopt the draft" friday'),
+    ),
+    Term(
+        Text("Abstain"),
+        Text("You take part, and are neither for nor against. It counts for the quorum only."),
+        Text("/vote P-1 abstain"),
+    ),
+    Term(
+        Text("Secret"),
+        Text("In a secret ballot, nobody in the group can ever see your vote."),
+        Text('/poll "Who facilitates?" Ben, Fay secret:yes'),
+    ),
+    Term(
+        Text("Advisory"),
+        Text("The group says what it thinks, and the result binds nobody."),
+        Text('/poll "Where do we meet?" Nairobi, Geneva advisory:yes'),
+    ),
+    Term(
+        Text("Comment"),
+        Text(
+            "Everybody can comment on a proposal, also from outside. A comment gets an answer, and it never blocks."
+        ),
+        Text('/object P-2 "The costs are missing" kind:comment'),
+    ),
+    Term(
+        Text("Stakeholder"),
+        Text("A stakeholder group is a part of the group that has a say of its own, such as civil society."),
+        Text("/join civil society"),
+    ),
+    Term(
+        Text("Facilitator"),
+        Text("Facilitators ask questions, answer objections and declare outcomes. They vote like everybody."),
+        Text("/rota next"),
+    ),
+    Term(
+        Text("Coordinator"),
+        Text("Coordinators look after members, rules, channels and rotation."),
+        Text("/manage"),
+    ),
+    Term(
+        Text("Observer"),
+        Text("Observers read everything and can add a comment. They have no vote."),
+        Text("/member role @hla observer"),
+    ),
+    Term(
+        Text("Substitute"),
+        Text("A substitute votes for a member who cannot."),
+        Text("/member alternate @kofi"),
+    ),
+)
+
+
+def term(typed: str) -> Term | None:
+    """By the word, also in another language."""
+    words = in_english(typed)
+    ours = (
+        each for each in GLOSSARY if means(typed, each.word.source) or each.word.source.casefold() in words
+    )
+    return next(ours, None)

@@ -1,0 +1,185 @@
+"""What waits for a person, as their inbox and their daily message show it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from datetime import datetime
+
+from bot.blocks import Block, Button, Buttons, Divider, Heading, Paragraph, Small, button
+from bot.framework.buttons import menu, page_link
+from bot.framework.commands import Need
+from bot.framework.email_updates import GROUP_MARK
+from bot.i18n import Bold, Code, Plural, Text, Words, verbatim
+from bot.models.interactions import Reply
+from bot.models.notifications import MAILED
+from bot.rendering.phrases import (
+    activity,
+    and_more,
+    and_who_facilitates,
+    labelled,
+    lines,
+    of_group,
+    said,
+    what_waits,
+    who,
+)
+from bot.rendering.plain_text import pressable
+from bot.rendering.reply_json import unpack_reply
+from bot.rendering.role_labels import gone_words
+from storage.account.change_notices import ChangeNotice
+from storage.groups.activity import OwnGroup
+
+ME = "me"
+_PRIVACY = Bold(Text("Privacy Settings"))
+_ABOUT = Text("Convenor helps working groups decide: ask a question, vote with one tap, and keep a record.")
+THINGS = 5
+"""How many waiting things are shown at once, and how many groups."""
+
+
+# What waits, my groups, start something
+
+
+def inbox(
+    needs: Sequence[Need],
+    page: int,
+    groups: Sequence[OwnGroup],
+    here: Button | None,
+    start: Sequence[Button],
+    page_at: datetime | None = None,
+) -> Reply:
+    """`here` joins or starts a group, where that is possible; `start` are the buttons at the foot. `page_at`: the
+    time, if it is a page on the web."""
+    first = (page - 1) * THINGS
+    blocks: list[Block] = [Heading(what_waits(len(needs)))]
+    if not needs and not groups:  # Somebody new, such as on the Home tab of Slack.
+        blocks = [Heading(Text("Convenor")), Paragraph(_ABOUT)]
+    addresses: dict[int | None, str] = {
+        group.id: group.address or f"{GROUP_MARK}{group.id}" for group in groups
+    }
+    for need in needs[first : first + THINGS]:
+        blocks += (need.on_page(page_at, addresses.get(need.group, "")),) if page_at else _thing(need)
+    left = len(needs) - first - THINGS
+    if left > 0:
+        blocks += [
+            _more(left),
+            Buttons((Button(Text("Next", context="page"), ME, (("page", str(page + 1)),)),)),
+        ]
+    blocks.append(Divider())
+    if not groups:
+        text = Text("You are in no group yet.")
+        if here is None and page_at is None:
+            text = Text(
+                "You are in no group yet. To start one, type {line} in its channel.", line=Code("/manage")
+            )
+        blocks.append(Paragraph(text))
+    for group in groups[:THINGS]:
+        blocks += _group(group, is_page=page_at is not None)
+    if len(groups) > THINGS:
+        others = [button(verbatim(group.name), "group show", group.id) for group in groups[THINGS:]]
+        blocks.append(menu(Text("Other groups"), others))
+    if here is not None:
+        blocks.append(Buttons((here,)))
+    return Reply((*blocks, Divider(), Buttons(tuple(start))))
+
+
+def _thing(need: Need) -> tuple[Block, ...]:
+    """A screen reader that comes to a button alone says what it is about."""
+    buttons = tuple(replace(button, about=button.about or need.text) for button in need.buttons)
+    return (Paragraph(need.text), *((Buttons(buttons),) if buttons else ()))
+
+
+def _more(number: int) -> Paragraph:
+    return Paragraph(and_more(number))
+
+
+def _group(group: OwnGroup, *, is_page: bool) -> Iterator[Block]:
+    who = [group.facilitator] if group.facilitator else []
+    name = Bold(group.name)
+    if not group.is_present:
+        waits = Text("You wait to be let in to {group}.", group=name)
+        yield Paragraph(gone_words(name, lost_role=group.lost_role) if group.gone else waits)
+        return
+    address = group.address if is_page else ""
+    yield Paragraph(
+        lines(
+            page_link(name, address),
+            and_who_facilitates(activity(group.polls, group.actions, group.requests), who),
+        )
+    )
+    if not address:  # Else its page has all that.
+        yield Buttons(
+            (
+                button(Text("Polls"), "poll list", group.id),
+                button(Text("Actions"), "action list", group.id),
+                button(Text("Group"), "group show", group.id),
+            )
+        )
+    if group.missed:
+        missed = Plural(
+            "{n} poll opened before you joined.", "{n} polls opened before you joined.", n=group.missed
+        )
+        yield Paragraph(missed)
+        yield Buttons((button(Text("Show them"), "poll list", group.id),))
+
+
+def daily(things: Sequence[Need | Paragraph], group: str, *, has_foot: bool) -> tuple[Block, ...]:
+    """Render the daily message. It names every item, and the first ones have buttons.
+
+    A paragraph stands for an item that has been dealt with. The foot has **Settings**, and `group` if it is the
+    reader's only one.
+    """
+    waiting = sum(isinstance(each, Need) for each in things)
+    blocks: list[Block] = [Heading(what_waits(waiting))] if len(things) != 1 else []
+    for each in things[:THINGS]:
+        blocks += _thing(each) if isinstance(each, Need) else (each,)
+    if others := [each.text for each in things[THINGS:] if isinstance(each, Need)]:
+        blocks += [*map(Paragraph, others), Buttons((Button(Text("Open inbox"), ME),))]
+    if not has_foot:
+        return tuple(blocks)
+    if group:
+        blocks.append(Small(verbatim(group)))
+    return (*blocks, Buttons((Button(Text("Settings"), "settings"),)))
+
+
+def push(things: Sequence[Need | Paragraph]) -> Words | None:
+    """For phones. A single thing speaks for itself."""
+    needs = [each for each in things if isinstance(each, Need)]
+    if len(needs) < 2:
+        return needs[0].push if needs else None
+    return Text("{title}. First: {first}", title=what_waits(len(needs)), first=needs[0].text)
+
+
+def unreached() -> Need:
+    """For who wants messages, and whose platform refuses them."""
+    allow = Button(Text("How to allow it"), "help", (("topic", "messages"),))
+    return Need(Text("I cannot message you."), (allow,), trouble=True, at_once=False, page=allow)
+
+
+def how_to_allow(platform: str) -> Reply:
+    where = _HOW.get(
+        platform, Text("Your workspace may have switched my messages off. An administrator can allow them.")
+    )
+    again = Button(Text("Yes, message me"), "settings", (("messages", "daily"),))
+    return Reply((Paragraph(where), Paragraph(Text("Then press this button.")), Buttons((again,))))
+
+
+_HOW = {
+    "discord": Text(
+        "On Discord, open the menu of our server, then {settings}. Allow direct messages.", settings=_PRIVACY
+    ),
+    MAILED: Text("Your address refuses my e-mails. Correct it in your inbox."),
+}
+
+
+def change(notice: ChangeNotice, happened: Text, elsewhere: str, page: str | Button) -> Need:
+    """`happened`: the words of its entry in the record."""
+    text: Words = labelled(Text("{happened}:", happened=happened), said(notice.title))
+    if notice.is_undone:
+        text = Text("{name} took this back. {change}", name=who(notice.name), change=text)
+    elif notice.reason:
+        text = lines(text, Text("{name}: {text}", name=who(notice.name), text=said(notice.reason)))
+    elif notice.name:
+        text = lines(text, Text("By {name}.", name=who(notice.name)))
+    buttons = tuple(pressable(unpack_reply(notice.offers).blocks)) if notice.offers else ()
+    return Need(of_group(elsewhere, text), buttons, key=notice.thing, page=page)

@@ -1,0 +1,84 @@
+"""Checks of a record. People who check the same one share most of the work."""
+
+from __future__ import annotations
+
+import json
+from datetime import datetime, timedelta
+
+from bot.framework.feature import Call
+from bot.frozen import frozen
+from bot.models import audit_chain
+from storage import audit
+from storage.session import Session
+
+SHORT = 2000
+"""A record with so many entries is checked whole each time. That takes less than a tenth of a second."""
+WHOLE_AGAIN = timedelta(hours=1)
+"""A longer one is checked whole when the last time is so long ago. In between, only newer entries are."""
+
+
+@frozen
+class Damage:
+    """The first entry that is not as it was written. `text`: only what a person wrote beside it."""
+
+    seq: int
+    text: bool = False
+
+
+@frozen
+class _Checked:
+    began: datetime
+    """When all of it was last checked."""
+    found: audit_chain.Intact
+
+
+_checked: dict[str, _Checked] = {}
+"""What was found intact since the start, by the key of the group."""
+
+
+def check(call: Call[Session]) -> audit_chain.Intact | Damage:
+    """Whether the entries fit together, and what stands beside them fits to them."""
+    tx, group = call.tx, call.group
+    last = _shared(call)
+    known = last.found if last else None
+    after = known.count if known else 0
+    entries = audit.entries(tx, group.id, after)
+    found = audit_chain.verify(
+        ((entry.body, entry.hash if _agrees(entry) else "") for entry in entries), known
+    )
+    if isinstance(found, audit_chain.Broken):
+        return Damage(found.seq)
+    count, head = audit.head(tx, group.id)
+    # Entries cut off at the end leave a valid chain, but not the one whose head the group keeps.
+    if (found.count, found.head) != (count, head):
+        return Damage(min(found.count, count) + 1)
+    for seq, field, salt, value, body in audit.openings(tx, group.id, after):
+        if json.loads(body).get("personal", {}).get(field) != audit_chain.commitment(salt, field, value):
+            return Damage(seq, text=True)
+    _checked[group.key] = _Checked(last.began if last else call.at, found)
+    return found
+
+
+def _shared(call: Call[Session]) -> _Checked | None:
+    """The last check of this record, if it still counts."""
+    last = _checked.get(call.group.key)
+    if last is None or last.found.count <= SHORT or not last.began <= call.at < last.began + WHOLE_AGAIN:
+        return None
+    same = audit.hash_of(call.tx, call.group.id, last.found.count) == last.found.head
+    return last if same else None
+
+
+def _agrees(entry: audit.Entry) -> bool:
+    """Whether what stands beside an entry, for searching and showing, is what the entry says."""
+    try:
+        body = json.loads(entry.body)
+    except ValueError:
+        return False
+    beside = {
+        "seq": entry.seq,
+        "at": audit_chain.stamp(entry.at),
+        "by": audit_chain.author(entry.by),
+        "kind": entry.kind,
+        "subject": entry.subject,
+    }
+    return isinstance(body, dict) and all(body.get(name, "") == value for name, value in beside.items())

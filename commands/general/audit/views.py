@@ -1,0 +1,188 @@
+"""What the record looks like."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import datetime
+
+from bot.addresses import ChannelRef, MessageRef
+from bot.blocks import Block, Button, Buttons, Facts, Heading, Paragraph, Quote, Small, State, Table, button
+from bot.i18n import At, Bold, Code, Day, Link, Plural, Text, Words, verbatim
+from bot.models.audit_chain import Intact
+from bot.models.audit_export import Fingerprint
+from bot.models.members import Group
+from bot.rendering.phrases import lines
+from commands.general.audit.handlers.verification import Damage
+from storage.audit import Entry
+
+
+def participant(number: int, name: str) -> Words:
+    """`name` is empty once it was erased."""
+    return verbatim(name) if name else Text("Participant {number}", number=number)
+
+
+def entry(seq: int, who: Words, what: Words, about: Words | None, at: datetime) -> Text:
+    known = {"number": Bold(Text("{number}", number=seq)), "who": who, "what": what, "at": At(at)}
+    if about is not None:
+        return Text("{number} {what}: {who}, {subject}, {at}", subject=about, **known)
+    return Text("{number} {what}: {who}, {at}", **known)
+
+
+def entries(group: Group, rows: Sequence[Words], about: str, more: int | None) -> tuple[Block, ...]:
+    """`more` is the number of the oldest entry shown, when there are older ones."""
+    buttons = [button(Text("Check"), "record verify", group.id)]
+    if more is not None:
+        what = {"what": about} if about else {}
+        buttons.append(button(Text("Older entries"), "record show", group.id, before=str(more), **what))
+    heading = Heading(Text("Record of {group}", group=group.name))
+    return heading, Paragraph(lines(*rows)), Buttons(tuple(buttons))
+
+
+def verified(result: Intact | Damage, found: State | None = None, file: str = "") -> tuple[Block, ...]:
+    """`found`: what we know of the fingerprint that somebody looked for. `file`: where its file is. It is the
+    server that speaks here, so it never says that nobody changed anything."""
+    if isinstance(result, Damage):
+        if result.text:
+            text = Text(
+                "The text of entry {seq} was changed. Tell the people who run Convenor.", seq=result.seq
+            )
+        else:
+            text = Text(
+                "Entry {seq} was changed, or is missing. Tell the people who run Convenor.", seq=result.seq
+            )
+        return (State(Text("Somebody changed the record."), text),)
+    fits = Paragraph(Text("{fit}", fit=Bold(_fit(result))))
+    newest = Small(Text("Newest fingerprint: {fingerprint}", fingerprint=Code(_newest(result))))
+    offered = (Small(Text("Check it yourself: {file}", file=file)),) if file else ()
+    return (fits, found, newest) if found else (fits, newest, *offered)
+
+
+def _fit(result: Intact) -> Plural:
+    return Plural("It has {n} entry.", "All {n} entries fit together.", n=result.count)
+
+
+def _newest(result: Intact) -> str:
+    return str(Fingerprint(result.head, result.count))
+
+
+NOT_WHOLE = Text("Copy all 64 signs of it: fewer could be forged.")
+
+
+def found(kept: Entry | None, *, whole: bool = True) -> State:
+    """The entry with the fingerprint that somebody kept, if there is one, and if they copied it whole."""
+    if kept is not None:
+        word = Text("That is entry {n} of {day}.", n=kept.seq, day=Day(kept.at))
+        return State(word, Text("It is still in the record, unchanged."))
+    word = Text("This fingerprint is not in the record.")
+    return State(word, Text("If you copied all of it, something was rewritten.") if whole else NOT_WHOLE)
+
+
+def restored(since: datetime, polls: int, *, has_paused: bool) -> tuple[Block, ...]:
+    """`polls`: how many ask everybody to vote again."""
+    broke = Text("The server broke.")
+    revoked = [
+        Paragraph(
+            Text(
+                "All API tokens, sign-in links and calendar subscriptions were revoked."
+                " Create new ones if you need them."
+            )
+        )
+    ]
+    if has_paused:
+        revoked.append(
+            Paragraph(
+                Text(
+                    "Webhooks, mailing lists and report receivers are paused until a coordinator resumes them."
+                )
+            )
+        )
+    if not polls:
+        return (State(Text("What was done since {since} is lost.", since=At(since)), broke), *revoked)
+    again = Plural("Please vote again on {n} poll.", "Please vote again on {n} polls.", n=polls)
+    return (
+        State(Text("Votes since {since} are lost.", since=At(since)), broke),
+        Paragraph(again),
+        *revoked,
+        Buttons((Button(Text("Vote now"), "me"),)),
+    )
+
+
+# On the web
+
+
+def page(
+    result: Intact | Damage,
+    latest: Sequence[tuple[Entry, Words, Words]],
+    group: Group,
+    found: State | None,
+) -> tuple[Block, ...]:
+    """`found`: what we know of the fingerprint that somebody looked for."""
+    shows = Text("Who asked, answered and decided. Never who voted what before a poll closes.")
+    hides = Text(
+        "Something that was never entered. Personal data can be erased, and the fingerprints still fit."
+    )
+    blocks: list[Block] = [
+        Heading(Text("Has anybody changed the record?")),
+        _answer(result),
+        Facts(((Text("What it shows"), shows), (Text("What it cannot show"), hides))),
+    ]
+    if found is not None:
+        blocks.append(found)
+    blocks.append(
+        Paragraph(
+            Text(
+                "Every entry binds the one before. If somebody rewrites an old entry, all later fingerprints change."
+                " Then they do not match the copies that members keep."
+            )
+        )
+    )
+    if isinstance(result, Intact):
+        newest = Text(
+            "This is the newest fingerprint. Keep it: then nobody can change unseen what is here now."
+        )
+        file = Link(Text("record.json"), MessageRef(ChannelRef("web", "", group.address), "record.json"))
+        again = Text(
+            "Take {file}, and compare it on your own computer. You need not trust this page:", file=file
+        )
+        blocks += (
+            Heading(Text("Check it yourself")),
+            Paragraph(newest),
+            Quote(Text("{fingerprint}", fingerprint=Code(_newest(result)))),
+            Paragraph(again),
+            Quote(Text("{command}", command=Code("convenor verify record.json --seen FINGERPRINT"))),
+        )
+    blocks.append(
+        Buttons(
+            (
+                Button(
+                    Text("Find it in the record"),
+                    "record verify",
+                    (("fingerprint", ""),),
+                    about=Text("Paste a fingerprint that you kept"),
+                ),
+            )
+        )
+    )
+    if latest:
+        rows = tuple(
+            (
+                Text("{n}", n=each.seq),
+                Text("{at}", at=At(each.at)),
+                Text("{what}: {who}, {subject}", what=what, who=who, subject=Code(each.subject)),
+            )
+            for each, who, what in latest
+        )
+        blocks += (Heading(Text("Latest entries")), Table((Text("Entry"), Text("When"), Text("What")), rows))
+        if latest[0][0].seq - latest[-1][0].seq >= len(latest):
+            blocks.append(Small(Text("Numbers that are missing here are entries for members only.")))
+    return tuple(blocks)
+
+
+def _answer(result: Intact | Damage) -> State:
+    if isinstance(result, Damage):
+        entry = Bold(Text("Entry {n} does not fit.", n=result.seq))
+        text = Text(
+            "{entry} Everything before it is as it was. Tell the people who run Convenor.", entry=entry
+        )
+        return State(Text("Yes"), text)
+    return State(Text("Only a fingerprint that you kept can tell."), _fit(result))

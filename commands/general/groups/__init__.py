@@ -1,0 +1,60 @@
+"""Groups: starting one, its channels and settings, its end."""
+
+from __future__ import annotations
+
+from bot.framework.feature import AnonymousEntry, Call, Feature, Handler, Lookup, Message, Overview
+from bot.i18n import Text
+from commands.general.groups import commands
+from commands.general.groups.handlers import (
+    channels,
+    create,
+    dead_letters,
+    mailing_lists,
+    manage,
+    settings,
+    show_and_close,
+)
+from storage.engine import dead_letters as given_up
+from storage.engine import outages
+from storage.session import Session
+
+
+def _frees(call: Call[Session], path: str) -> bool:
+    """An administrator of the server or workspace can free a channel."""
+    return path == commands.Home.path and call.request.known.administrator
+
+
+feature = Feature[Session](
+    name="group",
+    about=Text("groups: start one, its channels and settings"),
+    commands=(
+        Handler(commands.Manage, manage.manage),
+        Handler(commands.Create, create.create, window=create.window),
+        Handler(commands.Show, show_and_close.show),
+        Handler(commands.List, show_and_close.show_list),
+        Handler(commands.Set, settings.set_settings, window=settings.window),
+        Handler(commands.Home, channels.home, window=channels.window),
+        Handler(commands.Allow, mailing_lists.allow),
+        Handler(commands.Resend, dead_letters.resend),
+        Handler(commands.Close, show_and_close.close, possible=show_and_close.may_close),
+    ),
+    records=(Lookup(commands.HOME, channels.find, channels.suggest, channels.typed_name),),
+    messages=(
+        Message(channels.FREED, channels.freed_post),
+        Message(mailing_lists.ASKS, mailing_lists.question, on_lists=True),
+        Message(settings.PUBLIC, settings.public_post),
+        Message(show_and_close.CLOSED, show_and_close.closing_post),
+    ),
+    overview=Overview(
+        waits=(dead_letters.away, dead_letters.needs), sought=(given_up.IN_OWN_HOMES, outages.IN_OWN_GROUPS)
+    ),
+    permissions=(_frees,),
+    entries={
+        "group.created": Text("Group started"),
+        "group.set": Text("Setting changed"),
+        "group.renamed": Text("Stakeholder group renamed"),
+        "group.home": Text("Channels changed"),
+        "group.freed": AnonymousEntry(Text("Channel freed by an administrator")),
+        "group.closed": Text("Group closed"),
+    },
+)

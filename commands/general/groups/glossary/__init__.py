@@ -1,0 +1,36 @@
+"""The glossary: words that a group explains for itself. `/help WORD` knows them, too."""
+
+from __future__ import annotations
+
+from bot.framework.feature import Feature, Handler, Lookup, Overview
+from bot.i18n import Text
+from commands.general.groups.glossary import commands, handlers
+from storage.session import Session
+
+_GUARDS = {"word": handlers.may_change}
+
+feature = Feature[Session](
+    name="glossary",
+    about=Text("words that the group has explained"),
+    commands=(
+        Handler(commands.List, handlers.list_words),
+        Handler(commands.Add, handlers.add, window=handlers.add_window, undo=handlers.take_back),
+        Handler(commands.Edit, handlers.edit, _GUARDS, window=handlers.window, undo=handlers.take_back),
+        Handler(commands.Remove, handlers.remove, _GUARDS, undo=handlers.take_back),
+    ),
+    records=(
+        Lookup(
+            commands.WORD,
+            handlers.find,
+            handlers.suggest,
+            lambda word: str(word.word),
+            which=Text("Which word do you mean?"),
+        ),
+    ),
+    overview=Overview(page=handlers.on_group_page),
+    entries={
+        "glossary.added": Text("Word explained"),
+        "glossary.changed": Text("Meaning of a word changed"),
+        "glossary.removed": Text("Word removed from the glossary"),
+    },
+)

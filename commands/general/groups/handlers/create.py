@@ -1,0 +1,287 @@
+"""`/group create`: starts a group in a channel, by two windows at most."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Any
+
+from bot.addresses import ChannelRef
+from bot.errors import Fault, Refusal, WindowNeeded, not_allowed
+from bot.framework.feature import Call, GroupBegan
+from bot.framework.member_events import RoleFollowed
+from bot.i18n import Code, Text
+from bot.i18n.catalog import spoken, translate
+from bot.models.charters import OVERRIDE, Charter
+from bot.models.interactions import Door, Field, Form, Input, Reply, Suggestion, UserGroup
+from bot.models.members import (
+    DEFAULT_STAKEHOLDERS,
+    OFFERED_STAKEHOLDERS,
+    Arrival,
+    Group,
+    JoinPolicy,
+    Role,
+    Stage,
+    own_zone,
+)
+from bot.models.notifications import DAY
+from bot.parse import quorum
+from bot.parse.member_lists import stakeholders_in
+from commands.general.groups import views
+from commands.general.groups.commands import CITY_HINT, STAKEHOLDER, STAKEHOLDERS, Create, Rules, Set
+from commands.general.groups.handlers import create_on_web
+from commands.general.groups.handlers.channels import check_channel
+from commands.general.groups.handlers.settings import refuse, set_settings, unused_name
+from commands.general.groups.rules import plan
+from storage.audit import append
+from storage.charters import charters
+from storage.db.normalize import folded
+from storage.digests import pinned_card
+from storage.groups import groups
+from storage.members import memberships, offices, people
+from storage.polls import voter_rolls
+from storage.session import Session
+
+
+def create(call: Call[Session], command: Create) -> Reply:
+    """The person who asks coordinates the group. What is left empty comes from their profile. Typed without
+    `rules:` it has the four usual stakeholder groups and decides by simple majority."""
+    call = _in_place(call, command)
+    tx, where = call.tx, call.request.where
+    here = _must_be_free(call)
+    faults = unused_name(call, command.name)
+    if command.turnout == quorum.ANOTHER and not faults:
+        raise WindowNeeded(Create.path, {**call.request.given, "turnout": "another"})
+    zone = command.zone or own_zone(call.person, call.request.known) or "UTC"  # Not that of another group.
+    language = command.language or spoken(call.reader.language)
+    roles = _roles(call, command, faults)
+    stakeholders = _stakeholders(call, command, language, faults)
+    refuse(faults)
+    _must_have_group_left(call)
+
+    person_id = tx.person_of(call.account, call.person.name, call.at)
+    key, joining = call.key(), JoinPolicy.ROLES if roles else JoinPolicy.OPEN
+    group_id = groups.create(tx, key, command.name, zone, language, call.at)
+    channel = str(where.home)
+    if here is not None:
+        groups.remove_home(tx, here.id, channel)
+    if not groups.add_home(tx, group_id, channel, call.at, call.request.known.channel):
+        raise Refusal(Text("Somebody started a group in this channel just now."))
+    for place, name in enumerate(stakeholders):
+        groups.add_stakeholder(tx, group_id, name, place)
+    rules: Charter = call.registry.records["preset"].find(call, command.rules or Rules.MAJORITY, False)
+    overrides = ""
+    if command.turnout not in (None, quorum.USUAL):
+        rules, overrides = (
+            rules.changed("", "turnout", command.turnout, OVERRIDE),
+            f"turnout={command.turnout}",
+        )
+    written = json.dumps(rules.to_json(), ensure_ascii=False, sort_keys=True)
+    charters.begin(tx, call.key(), group_id, rules.preset, overrides, written, call.at)
+    own_name = call.request.known.name or call.person.name
+    came = Arrival.FOUNDER
+    offices.appoint_founder(
+        tx, memberships.take(tx, group_id, person_id, 1, own_name, Role.MEMBER, call.at, arrival=came)
+    )
+    append(
+        tx,
+        group_id,
+        "group.created",
+        call.at,
+        by=1,
+        facts={
+            "name": command.name,
+            "zone": zone,
+            "language": language,
+            "joining": joining.value,
+            "home": channel,
+            "stakeholders": list(stakeholders),
+            "charter": rules.to_json(),
+        },
+    )
+    append(
+        tx,
+        group_id,
+        "member.joined",
+        call.at,
+        by=1,
+        subject="participant 1",
+        facts={"participant": 1, "stakeholder": "", "role": Role.COORDINATOR.value, "state": "confirmed"},
+        personal={"name": (call.key(), own_name)},
+    )
+    if roles:
+        groups.get_row(tx, group_id).joining = joining
+    call.emit(GroupBegan(group_id, zone))
+    for home in groups.homes(tx, group_id):
+        pinned_card.post(tx, group_id, home, call.at)
+    address = where.channel if create_on_web.is_on_web(call) else ""
+    groups.get_row(tx, group_id).address = address
+    group = Group(
+        group_id, key, command.name, zone, language, Stage.FORMING, joining, call.at, address=address
+    )
+    if command.public or command.about_:
+        seat = tx.context(call.account, where, group_id).seat
+        first = Set(public=command.public or None, about_=command.about_)
+        set_settings(replace(call, group_or_none=group, seat_or_none=seat), first)
+    seat = tx.context(call.account, where, group_id).seat
+    for role in roles:
+        named = RoleFollowed(role, role.name.removeprefix("@"))
+        replace(call, group_or_none=group, seat_or_none=seat).emit(named)
+    voters = voter_rolls.voters(tx, group_id).total() if roles else None
+    answer = views.created(group, call.request.known, voters)
+    context = tx.context(call.account, where, group_id)
+    there = replace(call, person=context.person or call.person).within(context)
+    return replace(create_on_web.first_steps(there, command) or answer, reader=there.reader)
+
+
+def _in_place(call: Call[Session], command: Create) -> Call[Session]:
+    """The same, asked where the group will be."""
+    if create_on_web.is_on_web(call):
+        return create_on_web.at_its_page(call, command.name)
+    return _in_channel(call, command.channel)
+
+
+def _in_channel(call: Call[Session], channel: str) -> Call[Session]:
+    """The same, asked in the channel that was picked in a private conversation."""
+    if not channel or not _picks(call):
+        return call
+    there = ChannelRef(call.request.where.platform, call.request.known.picks_from, channel)
+    return replace(call, request=replace(call.request, where=there))
+
+
+def _picks(call: Call[Session]) -> bool:
+    return call.request.where.is_private and bool(call.request.known.picks_from)
+
+
+STARTED = 3
+"""Groups that somebody can start in a day."""
+
+
+def _must_have_group_left(call: Call[Session]) -> None:
+    started = 0 if call.person.id is None else groups.started_since(call.tx, call.person.id, call.at - DAY)
+    if started >= STARTED and call.registry.has_budgets:
+        raise Refusal(Text("You started {n} groups today. You can start more tomorrow.", n=started))
+
+
+def _must_be_free(call: Call[Session]) -> Group | None:
+    """The closed group that the channel belonged to, if any. Raises Refusal where no group can be started."""
+    where = call.request.where
+    if where.is_private:
+        raise Refusal(Text("A group meets in a channel. Type {line} there.", line=Code("/manage")))
+    here = groups.at(call.tx, str(where.home))
+    if here is None and (shared := people.at_shared(call.tx, where)) is not None:
+        raise Refusal(Text("{group} meets in this channel.", group=people.group_of(call.tx, shared).name))
+    if here is not None and here.stage is not Stage.CLOSED:
+        raise Refusal(Text("{group} meets in this channel. Start yours in another one.", group=here.name))
+    if not call.request.known.may_start:
+        raise not_allowed(Text("Only people who can manage this channel can start a group here."))
+    check_channel(call)
+    return here
+
+
+def _roles(call: Call[Session], command: Create, faults: list[Fault]) -> list[UserGroup]:
+    """The roles and user groups among the stakeholder groups. Who has one can vote, and nobody else."""
+    known, roles = call.request.known.user_groups, list[UserGroup]()
+    for name in _names(command):
+        role = known.get(name)
+        if role is not None and role.mark:
+            roles.append(role)
+        elif role is not None and role.lacks:
+            text = Text(
+                "I cannot see who is in {role}. Allow me: {permission}.", role=name, permission=role.lacks
+            )
+            faults.append(Fault("stakeholders", text))
+        elif name.startswith("@"):
+            faults.append(
+                Fault("stakeholders", Text("There is no role or user group {name} here.", name=name))
+            )
+    return roles
+
+
+def _names(command: Create) -> tuple[str, ...]:
+    return tuple(name.strip() for item in command.stakeholders for name in item.split(",") if name.strip())
+
+
+def _stakeholders(call: Call[Session], command: Create, language: str, faults: list[Fault]) -> list[str]:
+    """Their names. Raises WindowNeeded where the second window asks for them."""
+    wanted = tuple(name.removeprefix("@") for name in _names(command))
+    wanted = wanted or tuple(stakeholders_in(command.people)[:STAKEHOLDERS])
+    if not wanted and command.rules in (Rules.MAJORITY, Rules.CONSENT):
+        return []
+    has_window = call.request.door is Door.FORM and not create_on_web.is_on_web(call)
+    if not wanted and command.rules is Rules.BALANCED and has_window and not faults:
+        raise WindowNeeded(Create.path, call.request.given)
+    planned = plan(
+        (), wanted or [translate(each.source, language) for each in DEFAULT_STAKEHOLDERS], folded, STAKEHOLDER
+    )
+    faults += [Fault("stakeholders", words) for words in planned.faults]
+    return [each.name for each in planned.placed]
+
+
+# The two windows
+
+
+def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
+    """First the name, the rules, how many must vote, and the city where the platform tells no time zone. Then the
+    stakeholder groups, if they have a say, and a number that the menu does not have."""
+    if create_on_web.is_on_web(call):
+        return create_on_web.window(call, known, form)
+    picks, channel = _picks(call), known.get("channel", "")
+    if channel or not picks:
+        _must_be_free(_in_channel(call, channel))
+    name = known.get("name", "")
+    is_city_wrong = bool(call.request.given.get("zone")) and not known.get("zone")
+    goes_on = (
+        bool(name) and not unused_name(call, name) and not is_city_wrong
+    )  # The second window mends neither.
+    typed = call.request.given.get("turnout", "")
+    number = (quorum.number_field(typed),) if quorum.asks_for_number(typed) else ()
+    if goes_on and known.get("rules") is Rules.BALANCED and not known.get("stakeholders"):
+        return replace(form, title=Text("Stakeholder groups"), fields=(*_stakeholder_fields(call), *number))
+    # With a good number something else was refused, which only the first window can mend.
+    if goes_on and number and known.get("turnout") in (None, quorum.ANOTHER):
+        return replace(form, fields=number)
+    zone = own_zone(call.person, call.request.known)
+    fields = tuple(_filled(call, each) for each in form.fields if each.name != "zone" or not zone)
+    fields = (
+        *(each for each in fields if each.name != "turnout"),
+        *(number or (quorum.menu(known.get("turnout")),)),
+    )
+    if call.request.known.picks_roles:
+        fields = (*fields, Field("stakeholders roles", Text("Who can vote?"), Input.ROLES, hint=_BY_ROLE))
+    if picks:
+        fields = (Field("channel", Text("Channel"), Input.CHANNEL, required=True, value=channel), *fields)
+    return replace(form, fields=fields)
+
+
+def _filled(call: Call[Session], field: Field) -> Field:
+    match field.name:
+        case "name":
+            return replace(
+                field, value=field.value or name_for(call.request.where, call.request.known.channel)
+            )
+        case "rules":
+            return replace(field, value=field.value or Rules.MAJORITY.value, required=True)
+        case _:
+            return replace(field, required=True, hint=CITY_HINT)
+
+
+_BY_ROLE = Text("Roles that only moderators give. Leave empty, and everybody can join.")
+
+
+def name_for(where: ChannelRef, channel: str) -> str:
+    """A name for a group that meets in a channel of this name: "Wsis follow-up" in #wsis-follow-up."""
+    words = channel.replace("-", " ").replace("_", " ").strip()
+    return "" if where.is_private else words[:1].upper() + words[1:]
+
+
+def _stakeholder_fields(call: Call[Session]) -> tuple[Field, ...]:
+    language = spoken(call.reader.language)
+    choices = tuple(
+        Suggestion(translate(each.source, language).lower(), each) for each in OFFERED_STAKEHOLDERS
+    )
+    return (
+        Field("stakeholders", Text("Who has a say?"), Input.TICKS, required=True, choices=choices),
+        Field("stakeholders others", Text("Others"), hint=Text("Separate them by commas.")),
+    )

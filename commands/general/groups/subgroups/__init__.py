@@ -1,0 +1,41 @@
+"""Families: a group is part of a larger one, with a mandate that may end. And which groups can find each other."""
+
+from __future__ import annotations
+
+from bot.framework.feature import Feature, Handler, Lookup, Overview
+from bot.framework.summaries import Section
+from bot.i18n import Text
+from commands.general.groups.subgroups import commands, handlers, lookup
+from storage.groups import subgroups
+from storage.session import Session
+
+feature = Feature[Session](
+    name="family",
+    about=Text("a larger group and its parts"),
+    commands=(
+        Handler(commands.Show, handlers.show),
+        Handler(commands.Join, handlers.join, window=handlers.window),
+        Handler(commands.Agree, handlers.agree, {"part": handlers.may_agree}),
+        Handler(commands.Extend, handlers.extend, {"part": handlers.may_extend}, undo=handlers.restore),
+        Handler(commands.End, handlers.end, undo=handlers.restore),
+        Handler(commands.Follow, handlers.follow),
+    ),
+    records=(
+        Lookup("other group", lookup.find_group, lookup.suggest_groups, lambda other: other.typed),
+        Lookup("family link", lookup.find_link, lookup.suggest_links, lambda link: link.key),
+    ),
+    overview=Overview(
+        waits=(handlers.needs,),
+        sought=subgroups.WAITING,
+        lines={Section.SERVING: handlers.on_card},
+        page=handlers.on_group_page,
+    ),
+    # None is a `PublicEntry`: they name a group that may be private.
+    entries={
+        "family.proposed": Text("Asked to become part of a larger group"),
+        "family.agreed": Text("Link between two groups agreed"),
+        "family.extended": Text("Mandate changed"),
+        "family.ended": Text("Link between two groups ended"),
+        "family.undone": Text("Change of a link undone"),
+    },
+)

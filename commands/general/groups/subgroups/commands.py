@@ -1,0 +1,90 @@
+"""The commands about larger groups and their parts, as people type them."""
+
+from dataclasses import replace
+from datetime import datetime
+from typing import Annotated
+
+from bot.framework.commands import Command, Line, Lines, Menu, Moment, Record, Right, Scope
+from bot.i18n import Text
+from storage.groups.subgroups import Link, OtherGroup
+
+_UNTIL = Moment(about=Text("when the mandate ends"), label=Text("Mandate until"), day=True)
+_WHY = Lines(about=Text("why"), label=Text("Why?"), most=500)
+_PART = Record("family link", about=Text("which group"), label=Text("Which group?"), bare=True)
+
+
+class Show(Command):
+    path = "family"
+    also = ("family show", "family list")
+    about = Text("Show the larger group and the parts")
+    title = Text("Larger group and parts")
+    menu = Menu.MANAGE
+    right = Right.SEATED
+    reads = True
+    window = True
+    example = "/family"
+
+
+class Join(Command):
+    path = "family join"
+    about = Text("Become part of a larger group")
+    title, submit = Text("Become part of a group"), Text("Send request")
+    right = Right.COORDINATOR
+    form = ("until",)
+    example = Text('/family join Council until:"30 june"')
+
+    larger: Annotated[
+        OtherGroup,
+        Record(
+            "other group",
+            about=Text("the larger group"),
+            label=Text("Which group?"),
+            hint=Text("Its other parts will see your name and can ask you."),
+            bare=True,
+        ),
+    ]
+    until: Annotated[datetime | None, replace(_UNTIL, needs_name=True)] = None
+
+
+class Agree(Command):
+    path = "family accept"
+    also = ("family agree",)
+    about = Text("Agree that a group becomes your part")
+    right = Right.COORDINATOR
+    example = Text('/family agree "Drafting team"')
+
+    part: Annotated[Link, _PART]
+    seen: Annotated[str, Line(about=Text("which text you have read"), hidden=True)] = ""
+
+
+class Extend(Command):
+    path = "family extend"
+    about = Text("Change when a part's mandate ends")
+    title, submit = Text("Extend mandate"), Text("Save")
+    right = Right.COORDINATOR
+    example = Text('/family extend "Drafting team" until:"31 december" reason:"Comments came late"')
+
+    part: Annotated[Link, _PART]
+    until: Annotated[datetime, _UNTIL]
+    reason: Annotated[str, _WHY]
+
+
+class End(Command):
+    path = "family end"
+    also = ("family leave", "family decline")
+    ends = True
+    about = Text("End the link with another group")
+    title = Text("End link")
+    right = Right.COORDINATOR
+    example = "/family end Council"
+
+    other: Annotated[Link, _PART]
+
+
+class Follow(Command):
+    path = "family follow"
+    about = Text("A mandate ends")
+    right = Right.CLOCK
+    scope = Scope.NONE
+
+    part: Annotated[Link, _PART]

@@ -1,0 +1,113 @@
+"""Which other groups a group can find. A private one that it has nothing to do with is like one that is not there."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+
+from bot.addresses import ChannelRef
+from bot.errors import Refusal, Why, not_found
+from bot.framework.feature import Call, Suits
+from bot.i18n import Code, Text, alternatives, verbatim
+from bot.models.interactions import Nobody, Suggestion
+from bot.models.members import Group, Stage
+from storage import liaisons
+from storage.db.normalize import folded, matching
+from storage.groups import groups, subgroups
+from storage.groups.subgroups import Link, OtherGroup
+from storage.members import people
+from storage.session import Session
+
+SUGGESTED = 25
+_ADDRESS = re.compile(r"(?:(?:https?://[^/]+)?/)?([a-z0-9-]{2,40})/?")
+
+
+def _known(call: Call[Session]) -> list[OtherGroup]:
+    """The family, the caller's other groups, and groups with which there were requests."""
+    tx, own = call.tx, call.group.id
+    mine = groups.groups_of(tx, call.person.id) if call.person.id is not None else []
+    joined = (
+        people.group_of(tx, each.id) for each in mine if each.is_present and each.stage is not Stage.CLOSED
+    )
+    close = {group.id: group for group in (*subgroups.members(tx, own), *joined) if group.id != own}
+    partners = [group for group in liaisons.partners(tx, own) if group.id not in close]
+    every = [*close.values(), *partners]
+    names = [folded(group.name) for group in every]
+    return [
+        OtherGroup(
+            group, group.name if names.count(name) == 1 else _unique(call, group), group.id in close, True
+        )
+        for group, name in zip(every, names, strict=True)
+    ]
+
+
+def find_group(call: Call[Session], typed: str, is_key: bool) -> OtherGroup:
+    """By its name, or its page's address. Known groups come first: taking their name gets nobody their requests."""
+    tx, name = call.tx, folded(typed)
+    page = _ADDRESS.fullmatch(typed.strip().casefold())
+    on_page = groups.at(tx, str(ChannelRef("web", "", page[1]))) if page else None
+    known = _known(call) if call.seat_or_none else []
+    found = [each for each in known if name == folded(each.group.name) or typed == each.group.key]
+    if not found:
+        named = {group.id: group for group in (*groups.called(tx, typed), *([on_page] if on_page else []))}
+        by_id = {each.group.id: each for each in known}
+        found = [
+            by_id.get(group.id) or OtherGroup(group, _unique(call, group), False, False)
+            for group in named.values()
+            if group.id != call.group.id and _is_public(call, group)
+        ]
+    if len(found) > 1:
+        which = alternatives(*(Code(each.typed) for each in found[:5]))
+        text = Text("Several groups are called “{name}”. Write {which}.", name=typed, which=which)
+        raise Refusal(text, Why.MALFORMED)
+    if found:
+        return found[0]
+    if name == folded(call.group.name):
+        raise not_found(Text("This is your own group. Name another one."))
+    text = Text(
+        "I find no group “{name}”. To find a group without a public page, you must be in it.", name=typed
+    )
+    raise not_found(text)
+
+
+def _unique(call: Call[Session], group: Group) -> str:
+    return f"/{group.address}" if _is_public(call, group) else group.key
+
+
+def _is_public(call: Call[Session], group: Group) -> bool:
+    return group.was_public(call.at) and group.stage is not Stage.CLOSED
+
+
+def suggest_groups(call: Call[Session], typed: str, suits: Suits) -> Sequence[Suggestion]:
+    known = _known(call) if call.seat_or_none else []
+    matches = matching(known, typed, suits, lambda each: each.group.name)
+    return [Suggestion(each.typed, verbatim(each.group.name)) for each in matches[:SUGGESTED]]
+
+
+def _links(call: Call[Session]) -> list[Link]:
+    return subgroups.of_group(call.tx, call.group.id, call.at) if call.seat_or_none else []
+
+
+def find_link(call: Call[Session], typed: str, is_key: bool) -> Link:
+    """By the name of the other group. Buttons and timers have its key."""
+    found: list[Link] = []
+    if call.request.who is Nobody.CLOCK:
+        part_id, larger_id = map(int, typed.split("/"))
+        found = [*filter(None, [subgroups.between(call.tx, part_id, larger_id)])]
+    else:
+        own = call.group.id
+        found = [
+            each for each in _links(call) if typed == each.key or folded(typed) == folded(each.name_for(own))
+        ]
+    if len(found) > 1:
+        raise not_found(
+            Text("Several groups have this name. Use the buttons in {list}.", list=Code("/family"))
+        )
+    if not found:
+        raise not_found(Text("There is no link with this group. To see all: {list}", list=Code("/family")))
+    return found[0]
+
+
+def suggest_links(call: Call[Session], typed: str, suits: Suits) -> Sequence[Suggestion]:
+    matches = matching(_links(call), typed, suits, lambda each: each.name_for(call.group.id))
+    return [Suggestion(each.key, verbatim(each.name_for(call.group.id))) for each in matches[:SUGGESTED]]

@@ -1,0 +1,23 @@
+"""Recipients outside the group: listing them, and resuming those that are paused."""
+
+from __future__ import annotations
+
+from bot.framework.feature import Feature, Handler, Lookup, MemberLeft, MembersRemoved, Overview
+from bot.framework.member_events import MemberGone
+from bot.i18n import Text
+from commands.general.integrations.recipients import commands, handlers
+from storage.integrations import recipients
+from storage.session import Session
+
+feature = Feature[Session](
+    name="recipient",
+    about=Text("webhooks, mailing lists and report receivers outside the group"),
+    commands=(
+        Handler(commands.List, handlers.list_recipients),
+        Handler(commands.Resume, handlers.resume),
+    ),
+    records=(Lookup(commands.KIND, handlers.find, handlers.suggest, handlers.make_id),),
+    overview=Overview(waits=(handlers.list_inbox_items,), sought=recipients.OF_COORDINATORS),
+    on=dict.fromkeys((MemberGone, MemberLeft, MembersRemoved), handlers.notify_coordinators),
+    entries={handlers.RESUMED: Text("Sending to an outside recipient resumed")},
+)

@@ -1,0 +1,32 @@
+"""Declarations of the recipient commands."""
+
+from typing import Annotated, Final
+
+from bot.framework.commands import Command, Menu, Record, Right
+from bot.i18n import Text
+from storage.integrations.recipients import Recipient
+
+KIND: Final = "recipient"
+
+
+class List(Command):
+    path = "recipient list"
+    also = ("recipient", "recipients")
+    title = Text("Outside recipients")
+    about = Text("See where the group’s data is sent")
+    menu = Menu.MANAGE
+    right = Right.COORDINATOR
+    reads = True
+    example = "/recipient list"
+
+
+class Resume(Command):
+    path = "recipient resume"
+    title = submit = Text("Resume")
+    about = Text("Resume a paused webhook, mailing list or report")
+    right = Right.COORDINATOR
+    example = "/recipient resume example.org"
+
+    recipient: Annotated[
+        Recipient, Record(KIND, about=Text("its host, address or name"), label=Text("Recipient"), bare=True)
+    ]

@@ -1,0 +1,157 @@
+"""Asking coordinators about paused recipients, and resuming them. storage/integrations/recipients.py decides what is paused."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from hashlib import sha256
+from typing import Final
+
+from bot.blocks import Block, Button, Buttons, Heading, Paragraph, button
+from bot.errors import Unchanged, not_found
+from bot.framework.commands import Need
+from bot.framework.feature import Call, Event, Suits
+from bot.i18n import Text, Words
+from bot.models.interactions import Reply, Suggestion
+from bot.rendering.phrases import of_group
+from commands.general.integrations.recipients.commands import List, Resume
+from storage import audit
+from storage.account import delivery_log
+from storage.groups import groups
+from storage.integrations import recipients, webhooks
+from storage.integrations.recipients import Recipient, RecipientKind
+from storage.members import people
+from storage.session import Session
+
+RESUMED: Final = "recipient.resumed"
+
+
+def make_id(recipient: Recipient) -> str:
+    """Return an id that fits on a button, however long the address is."""
+    return sha256(f"{recipient.kind} {recipient.key}".encode()).hexdigest()[:16]
+
+
+def _get_name(tx: Session, recipient: Recipient) -> str:
+    group = groups.by_key(tx, recipient.name) if recipient.kind == RecipientKind.REPORT else None
+    return group.name if group else recipient.name
+
+
+def _describe(tx: Session, recipient: Recipient) -> Words:
+    name = _get_name(tx, recipient)
+    match RecipientKind(recipient.kind):
+        case RecipientKind.WEBHOOK:
+            return Text("Webhook to {name}", name=name)
+        case RecipientKind.MAILING_LIST:
+            return Text("Mailing list {name}", name=name)
+        case RecipientKind.REPORT:
+            return Text("Reports to {name}", name=name)
+
+
+def _explain_pause(tx: Session, group_id: int, recipient: Recipient) -> Words:
+    label = _describe(tx, recipient)
+    if recipient.owner_number == recipients.NO_OWNER:
+        return Text(
+            "{recipient}: paused, because a backup was restored. Should it continue?", recipient=label
+        )
+    return Text(
+        "{recipient}: paused, because {name} set it up and has left the group. Should it continue?",
+        recipient=label,
+        name=audit.name_of(tx, group_id, recipient.owner_number) or "",
+    )
+
+
+def _make_buttons(group_id: int, recipient: Recipient) -> tuple[Button, Button]:
+    """Return Resume, and a button that leads to the command which removes such a recipient."""
+    remove = {
+        RecipientKind.WEBHOOK: button(
+            Text("Remove webhook"), "webhook remove", group_id, webhook=recipient.key
+        ),
+        RecipientKind.MAILING_LIST: button(Text("Channels"), "group home", group_id),
+        RecipientKind.REPORT: button(Text("Change receiver"), "report schedule", group_id),
+    }[RecipientKind(recipient.kind)]
+    return button(Resume.title, Resume.path, group_id, recipient=make_id(recipient)), remove
+
+
+def list_recipients(call: Call[Session], command: List) -> Reply:
+    """Show each recipient with its state."""
+    tx, group = call.tx, call.group
+    blocks: list[Block] = []
+    for recipient in recipients.list_of_group(tx, group.id):
+        if recipient.is_paused(group, call.at):
+            blocks += (
+                Paragraph(_explain_pause(tx, group.id, recipient)),
+                Buttons(_make_buttons(group.id, recipient)),
+            )
+        else:
+            owner = audit.name_of(tx, group.id, recipient.owner_number) or ""
+            text = Text(
+                "{recipient}: active, set up by {name}.", recipient=_describe(tx, recipient), name=owner
+            )
+            blocks.append(Paragraph(text))
+    empty = Paragraph(Text("This group has no webhook, mailing list or report receiver."))
+    return Reply((Heading(List.title), *(blocks or (empty,))))
+
+
+def resume(call: Call[Session], command: Resume) -> Reply:
+    """Make the caller the owner of a paused recipient. A webhook then gets the events that it missed."""
+    tx, recipient, label = call.tx, command.recipient, _describe(call.tx, command.recipient)
+    if not recipient.is_paused(call.group, call.at):
+        raise Unchanged(Text("{recipient}: already active.", recipient=label))
+    recipients.set_owner(tx, RecipientKind(recipient.kind), recipient.key, call.seat.number)
+    if webhook := webhooks.by_key(tx, recipient.key):
+        webhooks.send_again(tx, webhook.address, call.at)
+    audit.append(
+        tx,
+        call.group.id,
+        RESUMED,
+        call.at,
+        by=call.seat.number,
+        facts={"kind": recipient.kind},
+        personal={"receiver": (call.key(), _get_name(tx, recipient))},
+    )
+    return Reply.of(Text("{recipient}: resumed. You are now responsible for it.", recipient=label))
+
+
+def notify_coordinators(call: Call[Session], event: Event) -> None:
+    """Notify the coordinators if a departure has left a recipient paused."""
+    if recipients.list_paused(call.tx, call.group, call.at):
+        delivery_log.wake_coordinators(call.tx, call.group.id, call.at, urgent=True)
+
+
+def list_inbox_items(call: Call[Session]) -> Iterator[Need]:
+    """Yield an item for each paused recipient in the groups that the caller coordinates."""
+    tx = call.tx
+    for membership in groups.groups_of(tx, call.person.id or 0):
+        if not membership.coordinates:
+            continue
+        group = people.group_of(tx, membership.id)
+        for recipient in recipients.list_paused(tx, group, call.at):
+            text = of_group(
+                groups.elsewhere(tx, call.group_or_none, group.id), _explain_pause(tx, group.id, recipient)
+            )
+            details = button(Text("Details"), List.path, group.id)
+            yield Need(text, _make_buttons(group.id, recipient), trouble=True, page=details)
+
+
+def find(call: Call[Session], typed: str, is_key: bool) -> Recipient:
+    """Return the recipient with this id or name. Among equal names, a paused one is meant."""
+    named = [
+        recipient
+        for recipient in recipients.list_of_group(call.tx, call.group.id)
+        if typed.casefold() in (make_id(recipient), _get_name(call.tx, recipient).casefold())
+    ]
+    matches = [recipient for recipient in named if recipient.is_paused(call.group, call.at)] or named
+    if len(matches) != 1:
+        raise not_found(
+            Text("Which recipient do you mean? Choose it from the list."),
+            button(List.title, List.path, call.group.id),
+        )
+    return matches[0]
+
+
+def suggest(call: Call[Session], typed: str, suits: Suits) -> Sequence[Suggestion]:
+    """Suggest the paused recipients whose name contains what was typed."""
+    return [
+        Suggestion(make_id(recipient), _describe(call.tx, recipient))
+        for recipient in recipients.list_paused(call.tx, call.group, call.at)
+        if typed.casefold() in _get_name(call.tx, recipient).casefold()
+    ]

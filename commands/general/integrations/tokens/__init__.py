@@ -1,0 +1,19 @@
+"""Tokens: by one, another tool acts for a person at `POST /api/commands`."""
+
+from __future__ import annotations
+
+from bot.framework.feature import Feature, Handler, Lookup
+from bot.i18n import Text
+from commands.general.integrations.tokens import commands, handlers
+from storage.session import Session
+
+feature = Feature[Session](
+    name="token",
+    about=Text("tokens by which other tools act for you"),
+    commands=(
+        Handler(commands.List, handlers.list_tokens),
+        Handler(commands.Add, handlers.add),
+        Handler(commands.Revoke, handlers.revoke),
+    ),
+    records=(Lookup(commands.KIND, handlers.find, handlers.suggest, lambda token: str(token.name)),),
+)

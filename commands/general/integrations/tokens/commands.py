@@ -1,0 +1,77 @@
+"""The commands about tokens, as people type them."""
+
+from typing import Annotated, Final
+
+from bot.framework.commands import Choice, Command, Line, Menu, Record, Right, Scope, Whole
+from bot.i18n import Text
+from bot.models.auth import AuthLevel
+from storage.integrations.tokens import Token, TokenScope
+
+KIND: Final = "token"
+SCOPE_LABELS: Final = {TokenScope.READ: Text("Read only"), TokenScope.WRITE: Text("Read and write")}
+
+
+class List(Command):
+    path = "token"
+    also = ("token list", "token show", "tokens")
+    title = Text("Tokens for other tools")
+    about = Text("See which tools can act for you")
+    menu = Menu.MORE
+    right = Right.ANYONE
+    scope = Scope.NONE
+    reads = True
+    example = "/token"
+
+
+class Add(Command):
+    path = "token add"
+    title, submit = Text("New token"), Text("Make token")
+    about = Text("Let another tool act for you")
+    min_auth = AuthLevel.SESSION
+    right = Right.ANYONE
+    scope = Scope.NONE
+    form = ("scope", "days")
+    example = Text('/token add "Web site"')
+
+    name: Annotated[
+        str,
+        Line(
+            about=Text("which tool it is for"),
+            label=Text("Which tool is it for?"),
+            most=40,
+        ),
+    ]
+    scope_: Annotated[
+        TokenScope,
+        Choice(
+            about=Text("read, or write"),
+            label=Text("What can it do?"),
+            hint=Text("It works in all your groups. It never acts as a coordinator."),
+            of=TokenScope,
+            labels=tuple(SCOPE_LABELS.items()),
+        ),
+    ] = TokenScope.READ
+    days: Annotated[
+        int,
+        Whole(
+            about=Text("days until it expires"),
+            label=Text("Days until it expires"),
+            hint=Text("Leave it empty for 90 days."),
+            least=1,
+            most=365,
+        ),
+    ] = 90
+
+
+class Revoke(Command):
+    path = "token revoke"
+    also = ("token remove", "token delete")
+    title, submit = Text("Revoke token"), Text("Revoke token")
+    about = Text("Stop a tool from acting for you")
+    asks = Text("Revoke this token? The tool can do nothing for you any more.")
+    ends = True
+    right = Right.ANYONE
+    scope = Scope.NONE
+    example = Text('/token revoke "Web site"')
+
+    token: Annotated[Token, Record(KIND, about=Text("which token"), label=Text("Token"), bare=True)]

@@ -1,0 +1,38 @@
+"""Webhooks: other tools hear when a decision falls, changes or is carried out."""
+
+from __future__ import annotations
+
+from bot.framework.feature import Feature, Handler, Lookup, Message, Overview
+from bot.i18n import Text
+from commands.general.integrations.webhooks import commands, handlers, notifications
+from storage.integrations import webhooks
+from storage.session import Session
+
+feature = Feature[Session](
+    name="webhook",
+    about=Text("other tools that hear of decisions"),
+    commands=(
+        Handler(commands.List, handlers.list_webhooks),
+        Handler(commands.Add, handlers.add),
+        Handler(commands.Test, handlers.send_test),
+        Handler(commands.Resend, handlers.resend),
+        Handler(commands.Remove, handlers.remove),
+        Handler(commands.Compare, notifications.compare),
+        Handler(commands.Check, notifications.check),
+    ),
+    records=(
+        Lookup(commands.WEBHOOK, handlers.find, handlers.suggest, lambda each: str(each.number)),
+        Lookup(commands.SUBJECT, lambda call, typed, is_key: typed, lambda call, typed, suits: (), str),
+    ),
+    messages=(
+        Message(handlers.ADDED, handlers.added_post),
+        Message(notifications.EVENT, notifications.event),
+        Message(notifications.TEST, notifications.test),
+    ),
+    overview=Overview(waits=(handlers.failing,), sought=(webhooks.OF_COORDINATORS,)),
+    entries={
+        "webhook.added": Text("Webhook added"),
+        "webhook.removed": Text("Webhook removed"),
+        handlers.TRIED: Text("Webhook sent by hand"),
+    },
+)

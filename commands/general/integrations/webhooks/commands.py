@@ -1,0 +1,91 @@
+"""The commands about webhooks, as people type them."""
+
+from typing import Annotated, Final
+
+from bot.framework.commands import Command, Line, Menu, Record, Right, Scope
+from bot.i18n import Text
+from storage.integrations import webhooks
+from storage.integrations.webhooks import Webhook
+
+WEBHOOK, SUBJECT = "webhook", "webhook subject"
+_WHICH: Final = Record(
+    WEBHOOK, about=Text("which one: its host, or its number"), label=Text("Receiver"), bare=True
+)
+
+
+class List(Command):
+    path = "webhook"
+    also = ("webhook list", "webhooks", "manage webhooks")
+    title = Text("Webhooks")
+    about = Text("See which other tools hear of decisions")
+    menu = Menu.MANAGE
+    right = Right.SEATED
+    reads = True
+    example = "/webhook"
+
+
+class Add(Command):
+    path = "webhook add"
+    title, submit = Text("Add webhook"), Text("Add webhook")
+    about = Text("Send decisions to another tool")
+    right = Right.COORDINATOR
+    example = "/webhook add https://example.org/hooks/convenor"
+
+    url: Annotated[
+        str,
+        Line(
+            about=Text("where decisions are sent"),
+            label=Text("Web address of the receiver"),
+            hint=Text("It hears questions and outcomes, and no single vote."),
+            most=500,
+            keep=False,
+            bare=True,
+        ),
+    ]
+
+
+class OfWebhook(Command):
+    right = Right.COORDINATOR
+
+    webhook: Annotated[Webhook, _WHICH]
+
+
+class Test(OfWebhook):
+    path = "webhook test"
+    title = Text("Send test")
+    about = Text("Send a test to a receiver")
+    example = "/webhook test example.org"
+
+
+class Resend(OfWebhook):
+    path = "webhook resend"
+    title = Text("Send again")
+    about = Text("Send again what has not arrived")
+    example = "/webhook resend example.org"
+
+
+class Remove(OfWebhook):
+    path = "webhook remove"
+    title, submit = Text("Remove webhook"), Text("Remove webhook")
+    about = Text("Stop sending decisions to a tool")
+    asks = Text("Remove this webhook? Its secret is deleted, and so is all that has not arrived.")
+    ends = True
+    example = "/webhook remove example.org"
+
+
+class Compare(Command):
+    path = webhooks.COMPARE
+    about = Text("A decision may have changed")
+    right = Right.CLOCK
+    scope = Scope.NONE
+
+    decision: Annotated[str, Record(SUBJECT, about=Text("which decision"))]
+
+
+class Check(Command):
+    path = "webhook check"
+    about = Text("A receiver may be failing")
+    right = Right.CLOCK
+    scope = Scope.NONE
+
+    webhook: Annotated[str, Record(SUBJECT, about=Text("which receiver"))]

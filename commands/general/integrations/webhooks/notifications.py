@@ -1,0 +1,152 @@
+"""What receivers hear, and when. An event says what happened. Its data say how the decision stands when it is sent, so
+a late try never brings back an older state."""
+
+from __future__ import annotations
+
+import json
+from datetime import datetime, timedelta
+from hashlib import sha256
+from typing import Any, Final
+
+from bot.addresses import ChannelRef
+from bot.framework.feature import Call, MessageContext, Registry
+from bot.framework.summaries import DecisionSummary
+from bot.i18n import Words
+from bot.models.audit_chain import stamp
+from bot.models.interactions import Door, Nobody, Reply, Request, View
+from bot.models.members import Group, Person
+from bot.models.webhooks import WebhookRequest
+from bot.rendering.formatter import PlainMarkup, write
+from bot.system import new_key
+from commands.general.integrations.webhooks.commands import Check, Compare
+from storage.account import delivery_log
+from storage.engine import outbox
+from storage.integrations import recipients, webhooks
+from storage.integrations.webhooks import Webhook
+from storage.members import people
+from storage.session import Session
+
+EVENT, TEST = "webhook event", "webhook test"
+"""Kinds of messages. The subject of an event has its type, its decision and its moment; that of a test its moment."""
+MADE, CHANGED, CARRIED_OUT = "decision.made", "decision.changed", "decision.carried_out"
+CHECK_AFTER: Final = timedelta(hours=1)
+
+
+def compare(call: Call[Session], command: Compare) -> Reply:
+    """Plans an event for each receiver that knows the decision otherwise than it is now."""
+    group_id, _, short = command.decision.partition("/")
+    tx, group = call.tx, people.group_of(call.tx, int(group_id))
+    people.lock(tx, group.id)
+    now = _summary(call.registry, tx, group, short, call.at)
+    if now is None:  # Other parts wait for their outcome.
+        return Reply(())
+    digest = sha256(json.dumps(_state(now, group)).encode()).hexdigest()
+    for webhook in webhooks.of_group(tx, group.id):
+        before = webhooks.heard(tx, webhook.key, short)
+        is_new = before is None and now.entry.at >= webhook.since
+        is_public = group.was_public(now.asked_at)
+        if before.digest == digest if before else not (is_new or is_public):
+            continue
+        is_carried_out = now.is_done and not (before and before.is_done)
+        kind = MADE if is_new else CARRIED_OUT if is_carried_out else CHANGED
+        webhooks.hear(tx, webhook.key, short, digest, is_done=now.is_done)
+        outbox.post(tx, EVENT, f"{kind} {short} {stamp(call.at)}", webhook.address, call.at)
+        check_later(call, webhook)
+    return Reply(())
+
+
+def _summary(
+    registry: Registry[Session], tx: Session, group: Group, short: str, at: datetime
+) -> DecisionSummary | None:
+    """It is asked for as by the public."""
+    request = Request("", Nobody.PUBLIC, ChannelRef("", "", ""), Door.PAGE)
+    call = Call(
+        tx=tx, at=at, request=request, person=Person(None, ""), reader=group.reader, key=new_key, registry=registry,
+        group_or_none=group,
+    )  # fmt: skip
+    told = (each.overview.decision(call, short) for each in registry.features if each.overview.decision)
+    return next(filter(None, told), None)
+
+
+def _state(decision: DecisionSummary, group: Group) -> dict[str, Any]:
+    """`title` and `summary` are those of its entry in the Atom feed."""
+
+    def say(words: Words) -> str:
+        return write(words, group.reader, PlainMarkup())
+
+    return {
+        "title": f"{decision.entry.id} {say(decision.entry.title)}",
+        "summary": say(decision.entry.text),
+        "decision": decision.entry.id,
+        "poll": decision.poll,
+        "adopted": decision.adopted,
+        "progress": decision.progress,
+        "parts": dict(decision.parts),
+    }
+
+
+def event(context: MessageContext[Session]) -> View | None:
+    webhook, web = _receiver(context), context.registry.web
+    if webhook is None:
+        return None
+    kind, short, moment = context.subject.split()
+    group = people.group_of(context.tx, webhook.group_id)
+    now = _summary(context.registry, context.tx, group, short, context.at)
+    assert now is not None, "a decision is never deleted"
+    link = f"{web.url if web else ''}/{group.address or f'group-{group.id}'}/{short}"
+    updated = f"{now.entry.at:%Y-%m-%dT%H:%M:%SZ}"
+    entry = {"id": f"{link}#{updated}", "updated": updated, "link": link if group.address else None}
+    return _request(context, webhook, kind, moment, entry | _state(now, group))
+
+
+def test(context: MessageContext[Session]) -> View | None:
+    webhook = _receiver(context)
+    return None if webhook is None else _request(context, webhook, "webhook.test", context.subject, {})
+
+
+def _receiver(context: MessageContext[Session]) -> Webhook | None:
+    return webhooks.by_key(context.tx, ChannelRef.parse(context.address).channel)
+
+
+def _request(
+    context: MessageContext[Session], webhook: Webhook, kind: str, moment: str, data: dict[str, Any]
+) -> View:
+    """Without a request where its secret cannot be read: then it is given up, and coordinators hear of that."""
+    group, web = people.group_of(context.tx, webhook.group_id), context.registry.web
+    url, _, secret = (web.secret(context.tx, webhook.key) if web else "").partition(" ")
+    said = _make_inert(
+        " ".join(filter(None, (f"{group.name}:", data.get("title", kind), data.get("summary"))))
+    )
+    text = " ".join(filter(None, (said, data.get("link"))))
+    body = json.dumps(
+        {"type": kind, "timestamp": moment, "text": text, "data": {"author": group.name, **data}}
+    )
+    since = datetime.fromisoformat(moment) if data else None
+    is_paused = recipients.is_paused(context.tx, group, webhook.key, context.at)
+    request = WebhookRequest(url, secret, body, since, is_paused)
+    return View((), group.reader, webhook=request if secret else None)
+
+
+def _make_inert(text: str) -> str:
+    """Keep a chat's incoming webhook from reading mentions or disguised links into members' words."""
+    return text.replace("<", "‹").replace(">", "›").replace("@", "@\u200b").replace("](", "]\u200b(")
+
+
+# When a receiver keeps failing
+
+
+def check_later(call: Call[Session], webhook: Webhook) -> None:
+    outbox.add_timer(call.tx, Check.path, webhook.key, call.at + CHECK_AFTER)
+
+
+def check(call: Call[Session], command: Check) -> Reply:
+    webhook = webhooks.by_key(call.tx, command.webhook)
+    if webhook is None:
+        return Reply(())
+    backlog = webhooks.backlog(call.tx, webhook.address)
+    if backlog.is_failing:
+        delivery_log.wake_coordinators(call.tx, webhook.group_id, call.at, urgent=True)
+    elif backlog.waiting:
+        outbox.cancel_timers(call.tx, Check.path, webhook.key)
+        check_later(call, webhook)
+    return Reply(())

@@ -1,0 +1,186 @@
+"""Members: joining, adding people, roles, absences, substitutes, linked accounts."""
+
+from __future__ import annotations
+
+from bot.framework.feature import (
+    AnonymousEntry,
+    Call,
+    Feature,
+    Handler,
+    Lookup,
+    Message,
+    Overview,
+    PersonArrived,
+)
+from bot.framework.summaries import Power
+from bot.i18n import Plural, Text
+from commands.general.members import commands, lookup, notifications
+from commands.general.members.handlers import (
+    absence,
+    add,
+    admission,
+    alternates,
+    announcements,
+    identity_match,
+    import_list,
+    interests,
+    invitations,
+    join,
+    linked_accounts,
+    pending_invitations,
+    recall,
+    removal,
+    roles,
+)
+from commands.general.members.views.accounts import address
+from commands.polls.api.opening import ConsequenceDue
+from storage.account import notifications as news
+from storage.members import alternates as substitutes
+from storage.members import interests as statements
+from storage.members import memberships, offices
+from storage.session import Session
+
+
+def _administers(call: Call[Session], path: str) -> bool:
+    """An administrator of the server or workspace can appoint a coordinator, and see whom."""
+    return (
+        path in (commands.List.path, commands.Show.path, commands.GiveRole.path)
+        and call.request.known.administrator
+    )
+
+
+def _can_resign_by_role(call: Call[Session], path: str) -> bool:
+    """Let an office holder use `/member role`, which then accepts only a lower role for themselves."""
+    if path != commands.GiveRole.path or call.seat_or_none is None:
+        return False
+    return offices.holds_office(lookup.seat_of(call, None))
+
+
+def _can_propose_recall(call: Call[Session], path: str) -> bool:
+    return path == commands.Replace.path and recall.can_propose(call)
+
+
+feature = Feature[Session](
+    name="member",
+    about=Text("members: join, add people, roles, absences"),
+    commands=(
+        Handler(commands.Join, join.join, window=join.window),
+        Handler(commands.Add, add.add, window=add.window),
+        Handler(commands.Import, import_list.import_list, window=invitations.window),
+        Handler(commands.ShowInvitation, invitations.show),
+        Handler(commands.Decline, invitations.decline),
+        Handler(commands.Same, identity_match.same),
+        Handler(commands.Invite, pending_invitations.invite_again, alone=pending_invitations.show_all),
+        Handler(commands.GoOn, invitations.go_on),
+        Handler(commands.Confirm, admission.confirm, alone=admission.waiting),
+        Handler(
+            commands.Admit, admission.admit, possible=admission.must_have_chat, window=admission.admit_window
+        ),
+        Handler(commands.GiveRole, roles.give_role, window=roles.role_window),
+        Handler(commands.Replace, recall.propose),
+        Handler(commands.Resign, roles.resign, possible=roles.require_can_resign),
+        Handler(
+            commands.Remove,
+            removal.remove,
+            window=removal.window,
+            undo=removal.undo_removal,
+        ),
+        Handler(commands.Restore, removal.restore),
+        Handler(commands.Gone, removal.gone),
+        Handler(commands.List, roles.show_list),
+        Handler(commands.Show, roles.show),
+        Handler(commands.Away, absence.away, alone=absence.present_absence),
+        Handler(commands.Back, absence.back),
+        Handler(commands.Leave, roles.leave, possible=roles.may_leave, undo=roles.come_back),
+        Handler(commands.Link, linked_accounts.link),
+        Handler(commands.Unlink, linked_accounts.unlink),
+        Handler(
+            commands.Declare,
+            interests.declare,
+            suits={"poll": interests.can_be_about},
+            window=interests.window,
+        ),
+        Handler(commands.Alternate, alternates.alternate),
+    ),
+    records=(
+        Lookup(
+            commands.REMOVED, removal.find_removed, removal.suggest_removed, lambda seat: f"#{seat.number}"
+        ),
+        Lookup(
+            commands.STAKEHOLDER,
+            lookup.find_stakeholder,
+            lookup.suggest_stakeholders,
+            lambda found: str(found.name),
+        ),
+        Lookup(
+            commands.INVITED,
+            invitations.find_group,
+            lambda call, typed, suits: (),
+            lambda group: str(group.id),
+        ),
+        Lookup(
+            commands.ACCOUNT,
+            linked_accounts.find_linked,
+            linked_accounts.suggest_linked,
+            lambda linked: address(linked.account),
+        ),
+    ),
+    messages=(
+        Message(invitations.LETTER, invitations.letter),
+        Message(identity_match.LETTER, identity_match.letter),
+        Message(notifications.APPOINTED, notifications.coordinator_appointed),
+        Message(offices.ANNOUNCEMENT, announcements.render_office_changes),
+        Message(notifications.NEVER_BELONGED, notifications.never_belonged),
+        Message(linked_accounts.USED, linked_accounts.account_linked),
+    ),
+    overview=Overview(
+        waits=(notifications.needs, alternates.needs, interests.needs),
+        sought=(
+            news.UNREACHED,
+            memberships.PENDING,
+            memberships.TOLD,
+            substitutes.WAITING,
+            statements.OF_OPEN_POLLS,
+        ),
+    ),
+    on={PersonArrived: join.person_arrived, ConsequenceDue: recall.carry_out},
+    permissions=(_administers, _can_resign_by_role, _can_propose_recall),
+    powers={
+        offices.APPOINTED: Power(lambda n: Plural("{n} appointment", "{n} appointments", n=n)),
+        offices.EXTENDED: Power(lambda n: Plural("{n} term extended", "{n} terms extended", n=n)),
+        offices.REMOVED: Power(lambda n: Plural("{n} removal from office", "{n} removals from office", n=n)),
+        "member.removed": Power(
+            lambda n: Plural("{n} person removed", "{n} people removed", n=n), "member.returned"
+        ),
+    },
+    entries={
+        "member.joined": Text("New member"),
+        "member.added": Text("Member added"),
+        "member.came": Text("Arrival after an invitation"),
+        "member.invited": Text("Invitation to another address"),
+        "member.declined": Text("Invitation declined"),
+        "member.confirmed": Text("Member let in"),
+        "member.asked": Text("Request for another stakeholder group or role"),
+        "member.answered": Text("Answer to a member’s request"),
+        "member.moved": Text("Stakeholder group changed"),
+        "member.described": Text("Membership described"),
+        "member.role": Text("Role changed"),
+        "member.appointed": AnonymousEntry(Text("Coordinator appointed by an administrator")),
+        "member.replaced": Text("Office changed by a vote"),
+        offices.APPOINTED: Text("Appointment to an office"),
+        offices.EXTENDED: Text("Term extended"),
+        offices.CHANGED: Text("Term or vote of an office holder changed"),
+        offices.REMOVED: Text("Removal from office"),
+        offices.RESIGNED: Text("Resignation"),
+        "member.away": Text("Absence"),
+        "member.removed": Text("Member removed"),
+        "member.returned": Text("Removal taken back"),
+        "member.left": Text("Member left"),
+        "member.linked": Text("Link for a member without an app"),
+        "member.declared": Text("Interest declared"),
+        "member.alternate_asked": Text("Substitute asked"),
+        "member.alternate_accepted": Text("Substitute accepted"),
+        "member.alternate_declined": Text("Substitute declined"),
+        "member.alternate_ended": Text("Substitution ended"),
+    },
+)

@@ -1,0 +1,515 @@
+"""The commands about members, as people type them."""
+
+from datetime import datetime
+from enum import StrEnum
+from typing import Annotated
+
+from bot.dates import Purpose
+from bot.framework.buttons import INVITATION
+from bot.framework.commands import (
+    Choice,
+    Command,
+    Flag,
+    Line,
+    Lines,
+    Menu,
+    Moment,
+    Named,
+    Person,
+    Record,
+    Right,
+    Scope,
+    Whole,
+)
+from bot.i18n import Text
+from bot.models.auth import AuthLevel
+from bot.models.interactions import UserGroup
+from bot.models.members import ROLE_WORDS, Group, Role
+from bot.parse.member_lists import without_passwords
+from storage.account.linking import LinkedAccount
+from storage.groups.groups import Stakeholder
+from storage.members.memberships import MemberSeat
+from storage.polls.polls import Poll
+
+REASON = 1000
+"""Characters of a reason at most."""
+PASTED = 64_000
+"""Characters of a pasted list at most: 1,000 lines of some 60."""
+STAKEHOLDER = "stakeholder"
+"""The kind of record that a stakeholder group is."""
+
+_stakeholder = Record(
+    STAKEHOLDER, about=Text("stakeholder group"), label=Text("Stakeholder group"), bare=True
+)
+_region = Line(about=Text("region of the world"), most=60)
+_affiliation = Line(about=Text("organisation"), most=100)
+_role = Choice(
+    about=Text("observer, member, facilitator or coordinator"),
+    label=Text("Role"),
+    of=Role,
+    labels=(
+        (Role.OBSERVER, Text("Observer")),
+        (Role.MEMBER, Text("Member")),
+        (Role.FACILITATOR, Text("Facilitator")),
+        (Role.COORDINATOR, Text("Coordinator")),
+    ),
+    also=tuple((role, word) for word, role in ROLE_WORDS.items()),
+)
+_vote = Flag(
+    about=Text("no: staff without a vote"),
+    label=Text("Votes"),
+    hint=Text("Staff who help the group, and do not decide, need none."),
+    tick=Text("Can vote"),
+)
+_until = Moment(
+    about=Text("last day of their term"),
+    label=Text("Until"),
+    hint=Text("Leave it empty if their term has no end."),
+    day=True,
+    needs_name=True,
+)
+
+
+class OwnRole(StrEnum):
+    """What one can be without being given it."""
+
+    MEMBER = "member"
+    OBSERVER = "observer"
+
+
+class Join(Command):
+    path = "member join"
+    short = "join"
+    menu = Menu.PAGES
+    title = Text("Change stakeholder")
+    submit = Text("Save")
+    about = Text("Join this group")
+    right = Right.ANYONE
+    form = ("stakeholder",)
+    example = Text("/join civil society")
+    stakeholder: Annotated[Stakeholder | None, _stakeholder] = None
+    role: Annotated[
+        OwnRole | None,
+        Choice(
+            about=Text("take part, or only watch"),
+            of=OwnRole,
+            labels=((OwnRole.MEMBER, Text("take part")), (OwnRole.OBSERVER, Text("only watch"))),
+        ),
+    ] = None
+    region: Annotated[str, _region] = ""
+    affiliation: Annotated[str, _affiliation] = ""
+    name: Annotated[str, Line(about=Text("your name, where no chat tells it"), most=80, hidden=True)] = ""
+
+
+class Add(Command):
+    path = "member add"
+    title = submit = Text("Add people")
+    about = Text("Add people to the group")
+    right = Right.COORDINATOR
+    long = True
+    form = ("stakeholder",)
+    example = Text("/member add @ana civil society")
+    who: Annotated[
+        Named | UserGroup | tuple[Named, ...],
+        Person(about=Text("people, or a user group, with @"), label=Text("Who?"), several=True),
+    ]
+    stakeholder: Annotated[Stakeholder | None, _stakeholder] = None
+    role: Annotated[Role, _role] = Role.MEMBER
+    vote: Annotated[bool, _vote] = True
+    region: Annotated[str, _region] = ""
+    affiliation: Annotated[str, _affiliation] = ""
+    until: Annotated[datetime | None, _until] = None
+
+
+class Import(Command):
+    path = "member import"
+    title = Text("Invite people")
+    submit = Text("Continue")
+    about = Text("Invite people by e-mail, or add a list")
+    right = Right.COORDINATOR
+    long = True
+    example = Text("/member import @ana, government | @ben, civil society, facilitator")
+    list_: Annotated[
+        str,
+        Lines(
+            about=Text("a line each: name, stakeholder group, role, region, organisation, until"),
+            label=Text("People"),
+            hint=Text("One per line: name, e-mail address, stakeholder group."),
+            most=PASTED,
+            stored=without_passwords,
+            bare=True,
+        ),
+    ]
+    until: Annotated[datetime | None, _until] = None
+    skip: Annotated[bool, Flag(about=Text("yes: leave faulty lines out"))] = False
+    send: Annotated[bool, Flag(about=Text("yes, once you have seen who is invited"))] = False
+
+
+class ShowInvitation(Command):
+    path = INVITATION
+    about = Text("See who invited you")
+    right = Right.SEATED
+    reads = True
+    example = "/member invitation"
+
+
+class Decline(Command):
+    path = "member decline"
+    title = submit = Text("I do not want to join")
+    about = Text("Decline an invitation")
+    right = Right.SEATED
+    example = "/member decline"
+
+
+class Same(Command):
+    path = "member same"
+    title = submit = Text("Yes, that is me")
+    about = Text("Say that you were invited by e-mail, too")
+    right = Right.SEATED
+    min_auth = AuthLevel.VERIFIED
+    form = ("address",)
+    example = '/member same "kaja@example.org"'
+    address: Annotated[
+        str,
+        Line(
+            about=Text("the address at which you were invited"), label=Text("Your e-mail address"), most=254
+        ),
+    ] = ""
+    was: Annotated[
+        int, Whole(about=Text("the participant who joined in a chat"), most=1_000_000, hidden=True)
+    ] = 0
+
+
+class Invite(Command):
+    path = "member invite"
+    title = Text("Change address")
+    submit = Text("Send invitation")
+    about = Text("Invite someone again, or give them an email address")
+    right = Right.COORDINATOR
+    form = ("address",)
+    example = "/member invite Kaja"
+    who: Annotated[Named, Person(about=Text("who was invited"), label=Text("Who?"))]
+    address: Annotated[
+        str, Line(about=Text("their new e-mail address"), label=Text("E-mail address"), most=254, bare=True)
+    ] = ""
+
+
+INVITED = "invited people"
+
+
+class GoOn(Command):
+    path = "member invited"
+    about = Text("Others are invited, or somebody is reminded")
+    right = Right.CLOCK
+    scope = Scope.NONE
+    invited: Annotated[Group, Record(INVITED, about=Text("whose group"))]
+
+
+class Confirm(Command):
+    path = "member confirm"
+    also = ("member let in",)
+    title = Text("Who wants to join")
+    about = Text("Let somebody in")
+    right = Right.COORDINATOR
+    example = "/member confirm @ana"
+    who: Annotated[Named, Person(about=Text("who waits"), label=Text("Who?"))]
+    decline: Annotated[bool, Flag(about=Text("yes: they are not let in, or keep what they have"))] = False
+    seat: Annotated[bool, Flag(about=Text("yes: they are who has that name on your list"))] = False
+
+
+class Admit(Command):
+    path = "member admit"
+    title = submit = Text("Let everybody in")
+    about = Text("Let in everybody who waits in the channel")
+    asks = Text("Let in everybody who waits in the channel, and who comes there until tomorrow?")
+    keep = Text("No")
+    right = Right.COORDINATOR
+    example = "/member admit"
+
+
+class GiveRole(Command):
+    path = "member role"
+    title = Text("Change role")
+    submit = Text("Save")
+    about = Text("Change what somebody can do")
+    right = Right.COORDINATOR
+    form = ("vote", "until")
+    example = Text("/member role @ana facilitator")
+    who: Annotated[Named | UserGroup, Person(about=Text("whose role"), label=Text("Who?"), role=True)]
+    role: Annotated[Role, _role]
+    vote: Annotated[bool | None, _vote] = None
+    until: Annotated[datetime | None, _until] = None
+
+
+class Replace(Command):
+    path = "member replace"
+    also = ("member recall",)
+    title = submit = Text("Ask members")
+    about = Text("Start a vote to replace an office holder")
+    form = ("who", "by")
+    example = "/member replace @ana"
+    min_auth = AuthLevel.LINK
+    who: Annotated[
+        Named | None,
+        Person(
+            about=Text("which coordinator or elected member"),
+            label=Text("Who shall be replaced?"),
+            hint=Text("Leave it empty to propose an additional coordinator."),
+        ),
+    ] = None
+    by: Annotated[
+        Named | None,
+        Person(
+            about=Text("who follows, if not you"),
+            label=Text("Who shall take the office?"),
+            hint=Text("Leave it empty to propose yourself as the successor."),
+            needs_name=True,
+        ),
+    ] = None
+
+
+class Resign(Command):
+    path = "member resign"
+    ends = True
+    title = submit = Text("Resign")
+    about = Text("Give up your office and remain a member")
+    asks = Text("Resign from your office? This cannot be undone.")
+    keep = Text("Stay")
+    right = Right.SEATED
+    min_auth = AuthLevel.LINK
+    example = "/member resign"
+
+
+class Remove(Command):
+    path = "member remove"
+    ends = True
+    title = submit = Text("Remove")
+    about = Text("Remove a member")
+    right = Right.COORDINATOR
+    form = ("reason", "cancel", "never")
+    example = Text('/member remove @ana "Changed employer."')
+    who: Annotated[
+        Named | UserGroup | tuple[Named, ...], Person(about=Text("whom"), label=Text("Who?"), several=True)
+    ]
+    reason: Annotated[str, Lines(about=Text("why, for them to read"), label=Text("Why?"), most=REASON)] = ""
+    cancel: Annotated[
+        bool,
+        Flag(
+            about=Text("yes: cancel what they posted"),
+            label=Text("Also"),
+            hint=Text("Then these votes do not count, and the group is told."),
+            tick=Text("Cancel what they posted"),
+        ),
+    ] = False
+    never: Annotated[
+        bool,
+        Flag(
+            about=Text("yes: they never belonged here, and their votes do not count"),
+            label=Text("Also"),
+            tick=Text("They never belonged here"),
+        ),
+    ] = False
+    sure: Annotated[bool, Flag(about=Text("yes: do it without asking first"))] = False
+
+
+REMOVED = "removed seat"
+"""The kind of record that a seat is which a coordinator ended a short time ago."""
+
+
+class Restore(Command):
+    path = "member restore"
+    about = Text("Take back that somebody was removed")
+    right = Right.COORDINATOR
+    example = "/member restore @ana"
+    who: Annotated[
+        tuple[MemberSeat, ...], Record(REMOVED, about=Text("who was removed"), bare=True, several=True)
+    ]
+
+
+class Gone(Command):
+    path = "member gone"
+    about = Text("Somebody was removed an hour ago")
+    right = Right.CLOCK
+    scope = Scope.NONE
+    who: Annotated[MemberSeat, Record(REMOVED, about=Text("who was removed"))]
+
+
+class List(Command):
+    path = "member list"
+    also = (
+        "members",
+        "manage people",
+    )
+    menu = Menu.MANAGE
+    title = Text("People")
+    about = Text("See the members")
+    right = Right.SEATED
+    reads = True
+    window = True
+    example = Text("/member list government")
+    stakeholder: Annotated[Stakeholder | None, _stakeholder] = None
+    page: Annotated[int, Whole(about=Text("page of a long list"), least=1, most=1000)] = 1
+
+
+class Show(Command):
+    path = "member show"
+    menu = Menu.MORE
+    title = Text("My membership")
+    about = Text("See a member, or your own membership")
+    right = Right.SEATED
+    reads = True
+    window = True
+    example = "/member show @ana"
+    who: Annotated[Named | None, Person(about=Text("who, or nobody for you"))] = None
+
+
+class Away(Command):
+    path = "member away"
+    short = "away"
+    title = Text("Away")
+    submit = Text("Save")
+    about = Text("Say when you are away")
+    right = Right.SEATED
+    scope = Scope.OWN
+    example = Text("/away friday")
+    since: Annotated[
+        datetime | None,
+        Moment(about=Text("first day away, if not today"), purpose=Purpose.FIRST_DAY, needs_name=True),
+    ] = None
+    until: Annotated[
+        datetime,
+        Moment(
+            about=Text("last day away"),
+            label=Text("Last day away"),
+            hint=Text("Nothing waits for you until then. You can still vote."),
+            after="since",
+            day=True,
+        ),
+    ]
+    who: Annotated[Named | None, Person(about=Text("somebody else (coordinators only)"))] = None
+    back: Annotated[bool, Flag(about=Text("yes: here after all during that time"))] = False
+
+
+class Back(Command):
+    path = "member back"
+    also = ("back", "away back")
+    about = title = Text("I am back")
+    right = Right.SEATED
+    scope = Scope.OWN
+    example = "/back"
+
+
+class Leave(Command):
+    path = "member leave"
+    min_auth = AuthLevel.LINK
+    ends = True
+    also = ("join none",)
+    title = submit = Text("Leave group")
+    about = Text("Leave the group")
+    asks = Text("You cannot vote here after that. You can join again.")
+    keep = Text("Stay")
+    right = Right.ANYONE
+    example = "/member leave"
+
+
+STATEMENT = 2000
+"""Characters of a statement at most."""
+
+
+class Declare(Command):
+    path = "member declare"
+    title = Text("Declare interest")
+    submit = Text("Save")
+    about = Text("Say what you stand to gain or lose")
+    right = Right.SEATED
+    form = ("text", "recuse")
+    example = Text('/member declare "I advise two providers." poll:P-1')
+    text: Annotated[
+        str,
+        Lines(
+            about=Text("for whom you work, what you stand to gain or lose"),
+            label=Text("What interest do you have?"),
+            most=STATEMENT,
+        ),
+    ]
+    poll: Annotated[Poll | None, Record("poll", about=Text("for one poll, or in general"))] = None
+    recuse: Annotated[
+        bool | None,
+        Flag(
+            about=Text("yes: give up your vote in this poll"),
+            label=Text("Your vote"),
+            hint=Text("If you give up your vote, that cannot be undone."),
+            tick=Text("I do not vote on this"),
+        ),
+    ] = None
+
+
+class AlternateChange(StrEnum):
+    ASK = "ask"
+    ACCEPT = "accept"
+    DECLINE = "decline"
+    END = "end"
+
+
+class Alternate(Command):
+    path = "member alternate"
+    min_auth = AuthLevel.LINK
+    title = Text("Substitute")
+    submit = Text("Save")
+    about = Text("Choose who votes when you cannot")
+    example = "/member alternate @ana"
+    right = Right.SEATED
+    who: Annotated[
+        Named, Person(about=Text("an observer of your group"), label=Text("Who votes when you cannot?"))
+    ]
+    change: Annotated[
+        AlternateChange,
+        Choice(
+            about=Text("ask them, answer them, or end it"),
+            of=AlternateChange,
+            labels=(
+                (AlternateChange.ASK, Text("ask")),
+                (AlternateChange.ACCEPT, Text("accept")),
+                (AlternateChange.DECLINE, Text("decline")),
+                (AlternateChange.END, Text("end")),
+            ),
+        ),
+    ] = AlternateChange.ASK
+
+
+ACCOUNT = "linked account"
+"""The kind of record that an account is which was linked to its person's first one."""
+
+
+class Link(Command):
+    path = "member link"
+    min_auth = AuthLevel.SESSION
+    about = Text("Use another account as the same person")
+    right = Right.ANYONE
+    scope = Scope.MAYBE
+    long = True
+    example = "/member link"
+    code: Annotated[
+        str, Line(about=Text("the code that your other account was told"), most=40, keep=False, bare=True)
+    ] = ""
+    confirm: Annotated[bool, Flag(about=Text("yes, once you have read what will be joined"))] = False
+    messages: Annotated[bool, Flag(about=Text("yes: private messages come to this account from now on"))] = (
+        False
+    )
+    who: Annotated[
+        Named | None,
+        Person(about=Text("a member without an app, who gets a link (coordinators only)"), needs_name=True),
+    ] = None
+
+
+class Unlink(Command):
+    path = "member unlink"
+    min_auth = AuthLevel.SESSION
+    about = Text("Take an account away again")
+    right = Right.ANYONE
+    scope = Scope.NONE
+    long = True
+    example = "/member unlink discord"
+    account: Annotated[
+        LinkedAccount, Record(ACCOUNT, about=Text("which of your accounts, or its platform"), bare=True)
+    ]

@@ -1,0 +1,51 @@
+"""The place where a group meets: who comes and goes there, and where it is."""
+
+from __future__ import annotations
+
+from bot.framework.feature import Feature, Handler, Lookup, MembersChanged, Overview
+from bot.framework.member_events import PersonSeen, RoleDropped, RoleFollowed, StakeholderChosen
+from bot.framework.summaries import Section
+from bot.i18n import Text
+from commands.general.members.sync import commands, notifications
+from commands.general.members.sync.handlers import changed_ids, presence, role_mappings
+from storage.members import role_mappings as marks
+from storage.members import sync_state
+from storage.session import Session
+
+feature = Feature[Session](
+    name="place",
+    about=Text("who comes and goes"),
+    commands=(
+        Handler(commands.Seen, presence.seen),
+        Handler(commands.Open, presence.opened),
+        Handler(commands.Moved, presence.moved),
+        Handler(commands.Renamed, changed_ids.renamed),
+        Handler(commands.Counted, role_mappings.counted),
+        Handler(commands.Deleted, presence.deleted),
+        Handler(commands.ReplaceRole, role_mappings.replace_role, window=role_mappings.window),
+        Handler(commands.Ended, presence.ended),
+    ),
+    records=(
+        Lookup(commands.GONE, presence.find_gone, lambda call, typed, suits: ()),
+        Lookup(commands.ROLE, role_mappings.find, lambda call, typed, suits: (), lambda role: str(role.mark)),
+    ),
+    on={
+        MembersChanged: presence.members_changed,
+        PersonSeen: presence.person_seen,
+        RoleDropped: role_mappings.dropped,
+        RoleFollowed: role_mappings.followed,
+        StakeholderChosen: role_mappings.chosen,
+    },
+    overview=Overview(
+        waits=(notifications.needs,),
+        sought=(sync_state.ANYBODY_GONE, sync_state.STANDS_IN, marks.GONE),
+        lines={Section.COMING: notifications.ended},
+    ),
+    entries={
+        "place.gone": Text("Channel left, or role lost"),
+        "place.back": Text("Member back"),
+        "place.followed": Text("Role or user group chosen"),
+        "place.dropped": Text("Role or user group dropped"),
+        "place.ended": Text("Gone for a month"),
+    },
+)

@@ -1,0 +1,196 @@
+"""Members come and go with the place where their group meets. Who is gone takes no part until they are back."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+from datetime import timedelta
+
+from bot.addresses import ChannelRef
+from bot.errors import not_found
+from bot.framework.feature import Call, MemberLeft, MembersChanged
+from bot.framework.member_events import MemberGone, PersonSeen, ProfileSeen, RolesCounted
+from bot.i18n import Text
+from bot.models.interactions import Door, Reply
+from bot.models.member_sync import Sighting
+from bot.models.members import Follows, Role, Stage
+from commands.general.members.sync.commands import Deleted, Ended, Moved, Open, Seen
+from commands.general.members.sync.handlers import role_mappings
+from commands.general.members.sync.handlers.role_mappings import Joins
+from storage.account import delivery_log, linking
+from storage.audit import append
+from storage.engine import address_changes, dead_letters, outbox
+from storage.members import memberships, offices, people, sync_requests, sync_state
+from storage.members import role_mappings as marks
+from storage.members.memberships import MemberSeat
+from storage.session import Session
+
+KEPT = timedelta(days=30)
+"""Who is gone for so long is no member any more."""
+_SOON = timedelta(seconds=10)
+
+
+def seen(call: Call[Session], command: Seen) -> Reply:
+    """A platform tells that somebody left a place, or is there."""
+    sighting = call.request.known.sighting
+    is_ours = call.group_or_none is not None or not call.request.where.channel
+    if sighting is None or not is_ours:
+        return Reply(())
+    tx, where = call.tx, call.request.where
+    followed = marks.in_space(tx, marks.space_of(where)) if sighting.marks else []
+    for group_id in sorted({mark.group_id for mark in followed if mark.mark in sighting.marks}):
+        people.lock(tx, group_id)
+        there = within(call, group_id)
+        if there.group.stage is not Stage.CLOSED and sighting.here is not False:
+            role_mappings.seen(there, sighting, call.request.known.name, Joins.BY_NEW_ROLE)
+    if sighting.here is not None:
+        sync_state.note(tx, sighting.account, where.home, here=sighting.here)
+    call.emit(ProfileSeen(sighting.account))
+    _update_seats(call, sighting)
+    return Reply(())
+
+
+def person_seen(call: Call[Session], event: PersonSeen) -> None:
+    """Who was gone and does something there is back. Who has a role of the group is a member."""
+    known = call.request.known
+    sighting = known.sighting or Sighting(call.account)
+    is_new = call.group.follows is not Follows.NOTHING and role_mappings.seen(
+        call, sighting, known.name, Joins.ALWAYS
+    )
+    held_by = call.seat_or_none.held_by if call.seat_or_none else ""
+    if is_new or call.person.gone or (held_by and sighting.has(held_by) is False):
+        if sighting.here:
+            sync_state.note(call.tx, sighting.account, call.request.where.home, here=True)
+        _update_seats(call, sighting)
+
+
+def _update_seats(call: Call[Session], sighting: Sighting) -> None:
+    """The only place that says who is gone."""
+    tx, person_id = call.tx, people.person_at(call.tx, sighting.account)
+    if person_id is None:
+        return
+    for there in _groups_of(call, person_id):
+        if there.group.follows is not Follows.NOTHING:
+            role_mappings.seen(there, sighting, "", Joins.NEVER)
+        seat = memberships.latest(tx, there.group.id, person_id)
+        if seat is None or seat.until is not None:
+            continue
+        has_left = not seat.by_mail and sync_state.has_left(tx, person_id, seat.group_id)
+        is_protected = seat.role is Role.COORDINATOR or offices.has_mandate(seat, there.at)
+        needs_role = bool(seat.held_by) and not is_protected  # Members decide about those.
+        lost_role = not has_left and needs_role and seat.held_by not in sync_state.roles_of(tx, person_id)
+        if lost_role is not seat.lost_role:
+            memberships.get_row(tx, seat.id).lost_role = lost_role
+        if seat.gone_at is None and (has_left or lost_role):
+            _rests(there, seat)
+            if lost_role:  # Perhaps the role itself is gone.
+                sync_requests.ask(tx, seat.group_id, there.at + _SOON)
+        elif seat.gone_at is not None and not (has_left or lost_role):
+            _returns(there, seat)
+
+
+def _groups_of(call: Call[Session], person_id: int) -> Iterator[Call[Session]]:
+    """The groups that still meet and in which a person has a seat, or had one. They are locked in the order of their
+    ids."""
+    for group_id in sync_state.groups_ever(call.tx, person_id):
+        people.lock(call.tx, group_id)
+        if (there := within(call, group_id)).group.stage is not Stage.CLOSED:
+            yield there
+
+
+def within(call: Call[Session], group_id: int) -> Call[Session]:
+    """The same call in this group."""
+    group = people.group_of(call.tx, group_id)
+    at = max(call.at, call.tx.last_at(group))
+    return replace(call, group_or_none=group, seat_or_none=None, at=at)
+
+
+def _rests(call: Call[Session], seat: MemberSeat) -> None:
+    memberships.get_row(call.tx, seat.id).gone_at = call.at
+    outbox.add_timer(call.tx, Ended.path, str(seat.id), call.at + KEPT)
+    call.emit(MemberGone(seat.number))
+    _tell(call, "place.gone", seat)
+    delivery_log.wake_coordinators(call.tx, call.group.id, call.at)
+
+
+def _returns(call: Call[Session], seat: MemberSeat) -> None:
+    memberships.get_row(call.tx, seat.id).gone_at = None
+    outbox.cancel_timers(call.tx, Ended.path, str(seat.id))
+    _tell(call, "place.back", seat)
+
+
+def _tell(call: Call[Session], entry: str, seat: MemberSeat) -> None:
+    """The record and all features."""
+    _append(call, entry, seat)
+    # Only a press takes a place that a poll keeps for its roles: a look would give it to somebody who may not want it.
+    by_role = bool(seat.held_by) and call.request.door is not Door.PLACE
+    sighting = call.request.known.sighting
+    call.emit(MembersChanged((seat.number,), by_role=by_role, since=sighting.since if sighting else None))
+
+
+def _append(call: Call[Session], entry: str, seat: MemberSeat) -> int:
+    facts = {"participant": seat.number}
+    return append(call.tx, call.group.id, entry, call.at, by=None, subject=f"#{seat.number}", facts=facts)
+
+
+def members_changed(call: Call[Session], event: MembersChanged) -> None:
+    """There may be a coordinator again. Of people whom others brought in, the platform is asked. So it is after each
+    event: a look that was under way may have told something older."""
+    sync_state.keep_coordinated(call.tx, call.group.id, call.at)
+    own = call.seat_or_none
+    if call.request.door is Door.PLACE or (own is not None and event.participants != (own.number,)):
+        sync_requests.ask(call.tx, call.group.id, call.at + _SOON)
+
+
+def find_gone(call: Call[Session], typed: str, is_key: bool) -> MemberSeat:
+    """By the id of the seat, as timers name it."""
+    seat = memberships.seat(call.tx, int(typed)) if typed.isdecimal() else None
+    if seat is None or seat.gone_at is None or seat.until is not None:
+        raise not_found(Text("This person is not gone."))
+    return seat
+
+
+def ended(call: Call[Session], command: Ended) -> Reply:
+    """A timer: somebody did not come back. Others take over what they had."""
+    seat = command.who
+    people.lock(call.tx, seat.group_id)
+    there = within(call, seat.group_id)
+    offices.end_membership(there, seat, _append(there, "place.ended", seat))
+    there.emit(MemberLeft(seat.number))
+    return Reply(())
+
+
+def deleted(call: Call[Session], command: Deleted) -> Reply:
+    """A role was deleted. Who had it stays a member, until the coordinators choose another role."""
+    tx, where = call.tx, call.request.where
+    for mark in marks.in_space(tx, marks.space_of(where)):
+        if mark.mark not in command.roles or mark.gone:
+            continue
+        people.lock(tx, mark.group_id)
+        marks.lose(tx, mark.id)
+        # Where people are only counted, a press without the role looks the same whether it was taken or deleted.
+        for seat in memberships.by_role(tx, mark.group_id, mark.mark) if mark.people else ():
+            if seat.lost_role and seat.gone_at is not None and seat.gone_at > mark.counted_at:
+                for account in linking.of_participant(tx, mark.group_id, seat.number):
+                    if account.platform == where.platform:
+                        sync_state.note_roles(tx, seat.person_id, account, {mark.mark}, set())
+                        _update_seats(call, Sighting(account))
+        within(call, mark.group_id).emit(RolesCounted(call.at))
+        delivery_log.wake_coordinators(tx, mark.group_id, call.at)
+    return Reply(())
+
+
+# The place itself
+
+
+def opened(call: Call[Session], command: Open) -> Reply:
+    """What could not be posted there is posted now, and what we could not ask is asked."""
+    sync_requests.ask_again(call.tx, str(call.request.where.home), call.at)
+    dead_letters.resume(call.tx, str(call.request.where.home), call.at)
+    return Reply(())
+
+
+def moved(call: Call[Session], command: Moved) -> Reply:
+    """The group of the channel, its cards and what waits there go along."""
+    address_changes.move_channel(call.tx, call.request.where.home, ChannelRef.parse(command.to))
+    return Reply(())

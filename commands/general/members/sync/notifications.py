@@ -1,0 +1,84 @@
+"""What coordinators hear of members who are gone, and facilitators of coordinators who are."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+
+from bot.blocks import button
+from bot.framework import buttons
+from bot.framework.commands import Need
+from bot.framework.feature import Call
+from bot.framework.summaries import Item, ReportContext
+from bot.i18n import Bold, Plural, Text, Words
+from bot.rendering import phrases
+from bot.rendering.phrases import first_few
+from storage import audit
+from storage.groups import groups
+from storage.members import role_mappings, sync_state
+from storage.session import Session
+
+NAMED = 5
+"""People whose names are told. More are counted."""
+
+
+def needs(call: Call[Session]) -> Iterable[Need]:
+    """For all groups that the person coordinates, or has to coordinate now."""
+    assert call.person.id is not None, "somebody for whom things can wait"
+    led = {mine.id: mine.name for mine in groups.groups_of(call.tx, call.person.id) if mine.coordinates}
+    for group_id, name in sync_state.stands_in(call.tx, call.person.id):
+        manage = button(Text("Manage group"), "manage", group_id)
+        yield Need(Text("Nobody coordinates {group} now. You can.", group=name), (manage,), page=manage)
+        led[group_id] = name
+    here = call.group_or_none
+    for group_id, name in led.items():
+        elsewhere = "" if here and here.id == group_id else name
+        yield from _gone(call.tx, group_id, elsewhere)
+        yield from _deleted(call.tx, group_id, elsewhere)
+
+
+def _gone(tx: Session, group_id: int, elsewhere: str) -> Iterator[Need]:
+    """One line for all who left, and one for all who lost their role."""
+    everybody = sync_state.gone(tx, group_id)
+    for lost_role in (False, True):
+        gone = [each for each in everybody if each.lost_role is lost_role]
+        if not gone:
+            continue
+        left = Plural("{n} member left the channel:", "{n} members left the channel:", n=len(gone))
+        if lost_role:
+            left = Plural("{n} member lost their role:", "{n} members lost their role:", n=len(gone))
+        told = phrases.lines(
+            Text("{left} {names}.", left=Bold(left), names=first_few([each.name for each in gone], NAMED)),
+            Text("They cannot read or vote until they are back."),
+        )
+        who = "|".join(f"#{each.number}" for each in gone)
+        show = button(Text("Show members"), "member list", group_id)
+        remove = button(Text("Remove them"), "member remove", group_id, who=who)
+        key = f"{'roleless' if lost_role else 'gone'} {group_id}"
+        yield Need(phrases.of_group(elsewhere, told), (show, remove), key=key, page=show)
+
+
+def _deleted(tx: Session, group_id: int, elsewhere: str) -> Iterator[Need]:
+    """Roles that somebody deleted on their platform."""
+    for role in role_mappings.gone(tx, group_id):
+        gone = Text("{role} is gone.", role=role.name)
+        members = Plural("Its {n} member can still vote.", "Its {n} members can still vote.", n=role.members)
+        told: Words = Text("{gone} {members}", gone=Bold(gone), members=members) if role.members else gone
+        choose = button(Text("Choose a role"), "place role", group_id, old=role.key)
+        yield Need(
+            phrases.of_group(elsewhere, told),
+            (choose,),
+            key=f"role {role.key}",
+            page=buttons.members(group_id),
+        )
+
+
+def ended(context: ReportContext[Session]) -> Iterable[Item]:
+    """For coordinators, weekly: how many did not come back."""
+    number = audit.happened_since(context.tx, context.group.id, "place.ended", context.since)
+    if context.coordinates and number:
+        text = Plural(
+            "{n} person was gone for a month, and is no longer a member.",
+            "{n} people were gone for a month, and are no longer members.",
+            n=number,
+        )
+        yield Item(context.at, text, urgent=True)

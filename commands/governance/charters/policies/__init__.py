@@ -1,0 +1,43 @@
+"""Three texts of a group's own: terms for contributions, a question for each proposal, and one for each member."""
+
+from __future__ import annotations
+
+from bot.framework.feature import Feature, Handler, Lookup, MembersChanged, Overview, ProposalPosted
+from bot.i18n import Text
+from commands.governance.charters.policies import commands
+from commands.governance.charters.policies.handlers import interest_statements, proposal_question, settings
+from storage.charters import policies
+from storage.session import Session
+
+feature = Feature[Session](
+    name="words",
+    about=Text("the group's terms, and its own questions"),
+    commands=(
+        Handler(commands.Show, settings.show),
+        Handler(commands.Set, settings.set_texts, window=settings.window, undo=settings.set_back),
+        Handler(
+            commands.Answer,
+            proposal_question.answer,
+            {"poll": proposal_question.may_answer},
+            window=proposal_question.window,
+        ),
+        Handler(commands.Confirm, interest_statements.confirm),
+        Handler(commands.Yearly, interest_statements.ask_yearly),
+    ),
+    records=(
+        Lookup(
+            commands.DECLARER,
+            interest_statements.find_declarer,
+            lambda call, typed, suits: (),
+            str,
+            within={"poll": proposal_question.within},
+        ),
+    ),
+    on={ProposalPosted: proposal_question.ask, MembersChanged: interest_statements.ask_newcomers},
+    overview=Overview(waits=(interest_statements.needs,), sought=(policies.WAITING,)),
+    entries={
+        "words.set": Text("Terms or questions changed"),
+        "words.answered": Text("Question about a proposal answered"),
+        "words.confirmed": Text("Statement of interest confirmed"),
+    },
+)

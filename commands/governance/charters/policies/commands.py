@@ -1,0 +1,92 @@
+"""The commands about a group's own texts, as people type them."""
+
+from typing import Annotated, Final
+
+from bot.framework.commands import Command, Line, Lines, Menu, Record, Right, Scope
+from bot.i18n import Text
+from storage.charters import policies
+from storage.members.memberships import MemberSeat
+from storage.polls.polls import Poll
+
+LONGEST: Final = 200
+"""Characters of each of the three texts."""
+DECLARER: Final = "member with a statement"
+"""What the yearly timer finds."""
+
+
+class Show(Command):
+    path = "words"
+    also = ("words show", "group words", "terms")
+    title = Text("Terms and questions")
+    about = Text("See the group's terms and its own questions")
+    menu = Menu.MORE
+    right = Right.ANYONE
+    reads = True
+    example = "/words"
+
+
+class Set(Command):
+    """A text that is left out stays. "-", or an empty field in the window, takes it away."""
+
+    path = "words set"
+    also = ("manage words",)
+    menu = Menu.MANAGE
+    title, submit = Text("Your own words"), Text("Save")
+    about = Text("Set terms, and questions for proposals and members")
+    right = Right.COORDINATOR
+    form = ("terms", "proposal", "member")
+    example = Text('/words set proposal:"Who is affected and not here?" member:"For whom do you speak?"')
+
+    terms: Annotated[
+        str,
+        Line(
+            about=Text("what holds for contributions, or - for nothing"),
+            label=Text("Terms for contributions"),
+            hint=Text("A sentence or a link. Who joins reads it."),
+            most=LONGEST,
+        ),
+    ] = ""
+    proposal: Annotated[
+        str,
+        Line(
+            about=Text("what is asked of each proposal, or - for nothing"),
+            label=Text("Question for each proposal"),
+            hint=Text("Such as: Who is affected and not here?"),
+            most=LONGEST,
+        ),
+    ] = ""
+    member: Annotated[
+        str,
+        Line(
+            about=Text("what is asked of each member, or - for nothing"),
+            label=Text("Question for each member"),
+            hint=Text("Such as: For whom do you speak?"),
+            most=LONGEST,
+        ),
+    ] = ""
+
+
+class Answer(Command):
+    path = "words answer"
+    title, submit = Text("Answer"), Text("Save")
+    about = Text("Answer the group's question about your proposal")
+    example = Text('/words answer P-1 "Small providers"')
+
+    poll: Annotated[Poll, Record("poll", about=Text("which poll"))]
+    text: Annotated[str, Lines(about=Text("your answer"), label=Text("Your answer"), most=1000)]
+
+
+class Confirm(Command):
+    path = "words confirm"
+    about = Text("Say that your statement is still right")
+    right = Right.SEATED
+    example = "/words confirm"
+
+
+class Yearly(Command):
+    path = policies.YEARLY
+    about = Text("A statement of interest is a year old")
+    right = Right.CLOCK
+    scope = Scope.NONE
+
+    member: Annotated[tuple[int, MemberSeat], Record(DECLARER, about=Text("who"))]

@@ -1,0 +1,72 @@
+"""The question for each proposal. It comes after posting, so no window grows. A poll keeps the question that it was
+asked, also when the group has another one later."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Any
+
+from bot.blocks import Block, Buttons, Heading, Paragraph, button
+from bot.errors import Refusal, must_differ, not_allowed
+from bot.framework.feature import Call, ProposalPosted, RelatedDetails, passes
+from bot.i18n import Text, Words, verbatim
+from bot.models.interactions import Form, Reply
+from bot.models.members import Role
+from bot.rendering.phrases import labelled, said, saved
+from commands.governance.charters.policies.commands import Answer
+from storage import audit
+from storage.charters import policies
+from storage.charters.policies import ProposalAnswer
+from storage.polls.polls import Poll
+from storage.session import Session
+
+
+def ask(call: Call[Session], event: ProposalPosted) -> Words | None:
+    question = policies.of_group(call.tx, call.group.id).proposal_question
+    if not question:
+        return None
+    policies.ask_proposal(call.tx, call.group.id, event.poll_id, question)
+    return verbatim(question)
+
+
+def may_answer(call: Call[Session], poll: Poll) -> ProposalAnswer:
+    """Raises Refusal for others. Once the poll is over, an answer stays as people have read it."""
+    asked, seat = policies.of_poll(call.tx, poll.id), call.seat_or_none
+    if asked is None:
+        raise Refusal(Text("The group has no question about this poll."))
+    if seat is None or (seat.number != poll.opener and seat.acts_as.rank < Role.FACILITATOR.rank):
+        raise not_allowed(Text("Only who asked or a facilitator can answer this."))
+    if poll.ended_at is not None:
+        raise Refusal(Text("This poll is over, so the answer stays as it is."))
+    return asked
+
+
+def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
+    asked = policies.of_poll(call.tx, known["poll"].id) if "poll" in known else None
+    return replace(form.filled({"text": asked.text}), question=verbatim(asked.question)) if asked else form
+
+
+def answer(call: Call[Session], command: Answer) -> Reply:
+    asked = may_answer(call, command.poll)
+    must_differ(asked.text, command.text)
+    seq = audit.note(call, "words.answered", command.poll, {"question": asked.question}, text=command.text)
+    policies.answer_proposal(call.tx, command.poll.id, seq)
+    return Reply.of(saved(command.text))
+
+
+def within(call: Call[Session], poll: Poll) -> RelatedDetails:
+    """In the details of a poll, and on its page."""
+    asked = policies.of_poll(call.tx, poll.id)
+    if asked is None:
+        return RelatedDetails()
+    question, text = verbatim(asked.question), said(asked.text) if asked.seq else Text("No answer.")
+    blocks: tuple[Block, ...] = (Paragraph(labelled(question, text)),)
+    if call.is_page:
+        blocks = Heading(question), Paragraph(text)
+    if passes(may_answer, call, poll):
+        label = Text("Change answer") if asked.seq else Text("Answer")
+        blocks += (Buttons((button(label, Answer.path, poll.group_id, poll=poll.key),)),)
+    return (
+        RelatedDetails(first=blocks) if call.is_page and not poll.asks_everybody else RelatedDetails(blocks)
+    )

@@ -1,0 +1,85 @@
+"""Coordinators set the three texts, and everybody reads them."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any, Final
+
+from bot.blocks import Block, Buttons, Facts, Heading, Paragraph, button
+from bot.errors import WindowNeeded, must_differ
+from bot.framework.feature import Call
+from bot.framework.signature import spec_of
+from bot.framework.undo import changed_since, undo_step
+from bot.i18n import Bold, Text, verbatim
+from bot.models.interactions import Door, Form, Reply
+from commands.governance.charters.policies.commands import Set, Show
+from commands.governance.charters.policies.handlers import interest_statements
+from storage import audit
+from storage.charters import policies
+from storage.charters.policies import OwnTexts
+from storage.digests import pinned_card
+from storage.groups import groups
+from storage.meetings import meetings
+from storage.session import Session
+
+_PARAMETERS: Final = Set.form
+"""In the order of `OwnTexts`."""
+_NOTHING: Final = ("-", "–", "—", "none")
+_MEETINGS: Final = 20
+"""So many cards of coming meetings get the new terms."""
+
+
+def show(call: Call[Session], command: Show) -> Reply:
+    texts = policies.of_group(call.tx, call.group.id)
+    edit = (Buttons((button(Text("Edit"), Set.path, call.group.id),)),) if call.coordinates else ()
+    return Reply((Heading(Text("Terms and questions")), _listed(texts), *edit))
+
+
+def _listed(texts: OwnTexts) -> Block:
+    kinds = (spec_of(Set).by_name[name].kind for name in _PARAMETERS)
+    rows = tuple(
+        (kind.label or kind.about, verbatim(text)) for kind, text in zip(kinds, texts, strict=True) if text
+    )
+    return Facts(rows) if rows else Paragraph(Text("This group has no terms, and no questions of its own."))
+
+
+def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
+    return form.filled(dict(zip(_PARAMETERS, policies.of_group(call.tx, call.group.id), strict=True)))
+
+
+def set_texts(call: Call[Session], command: Set) -> Reply:
+    before = policies.of_group(call.tx, call.group.id)
+    emptied = call.request.given.keys() & _PARAMETERS if call.request.door is Door.FORM else set()
+    if command == Set() and not emptied:
+        raise WindowNeeded(Set.path)
+
+    def wanted(name: str, old: str) -> str:
+        typed: str = getattr(command, name)
+        return "" if typed in _NOTHING or (not typed and name in emptied) else typed or old
+
+    texts = OwnTexts(*map(wanted, _PARAMETERS, before))
+    must_differ(before, texts)
+    reply = _save(call, before, texts)
+    return Reply((*reply.blocks, Buttons(undo_step(call, Set, before=before, after=texts))))
+
+
+def set_back(call: Call[Session], step: Mapping[str, Any]) -> Reply:
+    now = policies.of_group(call.tx, call.group.id)
+    if now != OwnTexts(*step["after"]):
+        raise changed_since()
+    return _save(call, now, OwnTexts(*step["before"]))
+
+
+def _save(call: Call[Session], before: OwnTexts, texts: OwnTexts) -> Reply:
+    tx, group = call.tx, call.group
+    row = groups.get_row(tx, group.id)
+    row.terms, row.proposal_question, row.member_question = texts
+    changed = {name: new for name, old, new in zip(_PARAMETERS, before, texts, strict=True) if new != old}
+    audit.append(tx, group.id, "words.set", call.at, by=call.seat.number, facts=changed)
+    if "terms" in changed:
+        pinned_card.refresh(tx, group.id)
+        for meeting in meetings.ahead(tx, group.id, _MEETINGS):
+            meetings.refresh_card(tx, meeting)
+    if changed.get("member"):
+        interest_statements.ask_everybody(call)
+    return Reply((Paragraph(Text("{saved}", saved=Bold(Text("Saved:")))), _listed(texts)))

@@ -1,0 +1,102 @@
+"""What each term of a charter is called, and its value in words."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from typing import Any, Final
+
+from bot.i18n import Arg, Code, Text, Words, listing
+from bot.models.charter_values import Abstention, LadderStep, Silence, Turnout, lasting
+from commands.polls.api.opening import group_rules
+
+
+def _number(value: Any) -> Words:
+    return Text("{number}", number=value)
+
+
+def _typed(value: str) -> Words:
+    return Text("{value}", value=Code(value))
+
+
+def _each(words: Callable[[Any], Arg]) -> Callable[[Sequence[Any]], Words]:
+    return lambda values: Text("{names}", names=listing(*map(words, values)))
+
+
+def _step(step: LadderStep) -> Words:
+    text: Words = Text("{body}", body=step.body)
+    if step.support > 1:
+        text = Text("{step} (an appeal needs {people} people)", step=text, people=step.support)
+    return Text("{step}, time limit: {time}", step=text, time=lasting(step.within)) if step.within else text
+
+
+def _turnout(turnout: Turnout) -> Words:
+    if turnout.after is None:
+        return Text("{share} of the members", share=turnout.share)
+    time, share = lasting(turnout.after), turnout.share
+    if not turnout.few:
+        return Text(
+            "{share} of the members. After {time}, a quarter is enough, and at least 3. From 37 people on: 1.5 × √n",
+            share=share,
+            time=time,
+        )
+    return Text("{share} of the members, or {n} after {time}", share=share, n=turnout.few, time=time)
+
+
+_YES, _NO = Text("yes"), Text("no")
+_SILENCE: Final = {
+    Silence.NOTHING: Text("it decides nothing"),
+    Silence.ASSENT: Text("it counts as agreement"),
+    Silence.NO_OBJECTION: Text("no objection, but somebody must agree"),
+    Silence.AGAINST: Text("it counts against"),
+    Silence.ASKED: Text("the facilitator asks everybody"),
+    Silence.LAST: Text("answers without a rank are last"),
+}
+_ABSTENTION: Final = {
+    Abstention.NONE: Text("there is no such answer"),
+    Abstention.NOTHING: Text("it counts for the quorum only"),
+    Abstention.AGAINST: Text("it counts against"),
+    Abstention.NO_OBJECTION: Text("it is no objection"),
+    Abstention.DEFAULT: Text("the answer is ranked like the last one"),
+}
+_VISIBILITY: Final = {
+    "open": Text("names are shown at once"),
+    "after": Text("names are shown after the close"),
+    "secret": Text("secret", context="votes"),
+}
+_OPENERS: Final = {"member": Text("any member"), "facilitator": Text("facilitators")}
+_BINDING: Final = {True: _YES, False: Text("no, a facilitator declares the outcome")}
+Row = tuple[str, Text, Callable[[Any], Words]]
+TERMS: Final[tuple[Row, ...]] = (
+    ("methods", Text("Ways to vote"), _each(group_rules.method_text)),
+    ("binding", Text("Polls decide by themselves"), _BINDING.__getitem__),
+    ("usual", Text("Usually open for"), lasting),
+    ("minimum", Text("Open for at least"), lasting),
+    ("fixed_close", Text("A late objection gives more time"), lambda value: _NO if value else _YES),
+    ("silence", Text("If a member does not reply"), _SILENCE.__getitem__),
+    ("abstention", Text("Abstain"), _ABSTENTION.__getitem__),
+    ("visibility", Text("Votes"), _VISIBILITY.__getitem__),
+    ("reasons", Text("Reasons"), lambda value: Text("required") if value == "required" else Text("optional")),
+    ("openers", Text("Who can ask"), _OPENERS.__getitem__),
+    ("threshold", Text("Needed to pass"), group_rules.threshold_text),
+    ("quorum", Text("Quorum"), _number),
+    ("turnout", Text("Votes for a decision"), _turnout),
+    ("group_threshold", Text("Needed in each stakeholder group"), group_rules.threshold_text),
+    ("group_quorum", Text("Quorum in each stakeholder group"), _number),
+    ("groups", Text("Stakeholder groups that must vote"), _number),
+    ("represented", Text("Stakeholder groups that must have members"), _number),
+    ("cap", Text("Votes of one organisation that count"), _number),
+    ("counting", Text("Rankings are counted by"), _typed),
+    ("ratio", Text("Preferred to the last answer by"), _typed),
+    ("least", Text("People who must agree"), _number),
+    ("most_against", Text("Share that may be against"), _number),
+    ("most_opposed", Text("Votes that may be against"), _number),
+    ("most_abstaining", Text("Share that may abstain"), _number),
+    ("roll_quorum", Text("Quorum of all seats"), _number),
+    ("houses", Text("Needed in the houses"), _typed),
+    ("designations", Text("Consensus levels"), _each(str)),
+    ("asker_declares", Text("Who asked can declare the outcome"), lambda value: _YES if value else _NO),
+    ("determination", Text("Outcome declared within"), lasting),
+    ("challenge", Text("Can be challenged for"), lasting),
+    ("ladder", Text("Who decides about a challenge"), _each(_step)),
+)
+"""Each term by its name, in the order in which a charter is shown."""

@@ -1,0 +1,120 @@
+"""Decisions: what the group adopted, and outcomes that a person declares: challenged, appealed, carried out."""
+
+from __future__ import annotations
+
+from bot.framework.feature import ActionChanged, Feature, Handler, Lookup, Overview, PollEnded, PublicEntry
+from bot.framework.summaries import Power, Section
+from bot.i18n import Plural, Text
+from commands.governance.decisions import commands, lookup, notifications
+from commands.governance.decisions.handlers import (
+    appeals,
+    determination,
+    export,
+    implementation,
+    item_determination,
+    review,
+    show,
+    suspension,
+    web_pages,
+)
+from storage import action_items
+from storage.decisions import decisions
+from storage.polls import pending_outcomes
+from storage.session import Session
+
+feature = Feature[Session](
+    name="decision",
+    about=Text("decisions: declare an outcome, challenge it, and follow it up"),
+    commands=(
+        Handler(
+            commands.Determine,
+            item_determination.declare,
+            {"poll": determination.may_declare},
+            window=lookup.declaring_window,
+            alone=determination.waiting_outcomes,
+        ),
+        Handler(commands.Challenge, appeals.challenge, {"decision": appeals.may_challenge}),
+        Handler(commands.Answer, appeals.answer, {"decision": appeals.may_answer}, window=lookup.changing),
+        Handler(commands.Accept, appeals.accept, {"decision": appeals.may_accept}),
+        Handler(commands.Appeal, appeals.appeal, {"decision": appeals.may_appeal}),
+        Handler(commands.Sign, appeals.sign, {"decision": appeals.may_support}),
+        Handler(commands.Rule, appeals.rule, {"decision": appeals.may_rule}, window=lookup.ruling),
+        Handler(commands.Minority, review.minority, {"decision": determination.must_be_in_force}),
+        Handler(commands.Review, review.review, {"decision": determination.must_be_in_force}),
+        Handler(
+            commands.Supersede,
+            review.supersede,
+            {"decision": review.require_can_supersede, "by": review.may_be_replaced},
+            window=lookup.replacing,
+        ),
+        Handler(
+            commands.Status,
+            implementation.status,
+            {"decision": implementation.may_follow_up},
+            window=implementation.window,
+            undo=implementation.take_back,
+        ),
+        Handler(
+            commands.ReviewActions, suspension.review_actions, {"decision": suspension.require_suspended}
+        ),
+        Handler(commands.Ask, implementation.ask),
+        Handler(commands.Show, show.show),
+        Handler(commands.List, show.list_decisions),
+        Handler(commands.Lapse, appeals.lapse),
+    ),
+    records=(
+        Lookup(
+            "decision",
+            lookup.find,
+            lookup.suggest,
+            letter="D",
+            within={"poll": show.within},
+            began=lambda decision: decision.asked_at,
+        ),
+        # As they were typed: which outcomes there are, and what they can mean, depends on the poll.
+        Lookup("designation", lambda call, typed, is_key: typed, lookup.suggest_outcomes, str),
+        Lookup("meaning", lambda call, typed, is_key: typed, lookup.suggest_meanings, str),
+    ),
+    on={PollEnded: determination.poll_ended, ActionChanged: implementation.action_changed},
+    overview=Overview(
+        waits=(
+            notifications.to_declare,
+            notifications.contested,
+            implementation.questions,
+            suspension.list_inbox_items,
+        ),
+        sought=(pending_outcomes.ANY, *decisions.WAITING, action_items.ANY_SUSPENDED),
+        lines={
+            Section.COMING: notifications.coming,
+            Section.TOPICS: notifications.topics,
+            Section.SUMMARY: implementation.summary,
+            Section.CARRIED_OUT: implementation.carried_out,
+        },
+        minutes={"decision.determined": notifications.minutes_of_outcome},
+        dates=notifications.dates,
+        decision=export.summary_of,
+        page=web_pages.newest,
+    ),
+    powers={
+        "decision.determined": Power(lambda n: Plural("{n} outcome declared", "{n} outcomes declared", n=n)),
+        "decision.ruled": Power(lambda n: Plural("{n} appeal decided", "{n} appeals decided", n=n)),
+    },
+    entries={
+        "decision.adopted": PublicEntry(Text("Decision recorded")),
+        "decision.determined": PublicEntry(Text("Outcome declared")),
+        "decision.unopposed": PublicEntry(Text("Outcome declared by itself")),
+        "decision.challenged": PublicEntry(Text("Outcome challenged")),
+        "decision.answered": PublicEntry(Text("Challenge answered")),
+        "decision.accepted": PublicEntry(Text("Answer to a challenge accepted")),
+        "decision.appealed": PublicEntry(Text("Appeal")),
+        "decision.signed": PublicEntry(Text("Appeal supported")),
+        "decision.ruled": PublicEntry(Text("Appeal decided")),
+        "decision.lapsed": PublicEntry(Text("Appeal closed: too few supported it")),
+        "decision.superseded": PublicEntry(Text("Decision replaced")),
+        "decision.restored": PublicEntry(Text("Decision in force again")),
+        "decision.actions-kept": PublicEntry(Text("Action items of a former decision kept")),
+        "decision.dissented": PublicEntry(Text("Minority view added")),
+        "decision.scheduled": PublicEntry(Text("Date of a review")),
+        "decision.reported": PublicEntry(Text("Progress of a decision")),
+    },
+)

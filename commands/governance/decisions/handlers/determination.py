@@ -1,0 +1,327 @@
+"""What a closed poll leads to: a decision at once, or an outcome that a person declares. The rules of the poll name the
+possible outcomes."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import datetime
+from itertools import islice
+
+from bot.errors import Refusal, malformed, not_allowed
+from bot.framework.feature import Call, Ending, PollEnded, SuspensionEnded, passes
+from bot.framework.permissions import can_use
+from bot.framework.signature import spec_of
+from bot.frozen import frozen
+from bot.i18n import Text, When, listing
+from bot.models import audit_chain
+from bot.models.audit_chain import Canonical
+from bot.models.interactions import Reply
+from bot.rendering import phrases
+from commands.governance.decisions.commands import Ask, Determine
+from commands.governance.decisions.rules import (
+    ANSWER_WITHIN,
+    FOLLOW_UP_EVERY,
+    OUTCOMES,
+    Cause,
+    deadline,
+    find_outcome,
+    why_excluded,
+)
+from commands.governance.decisions.views import cards
+from commands.polls.api import results, voting
+from commands.polls.api.opening import group_rules
+from commands.polls.api.results import determination, meaning
+from storage import audit
+from storage.account import delivery_log
+from storage.db import short_ids
+from storage.db.base import short_id
+from storage.db.normalize import folded
+from storage.decisions import decisions, implementation
+from storage.decisions.decisions import Decision, DecisionRow, DecisionState
+from storage.engine import outbox
+from storage.polls import closed, pending_outcomes, polls
+from storage.polls.polls import Poll, PollBase
+from storage.session import Session
+
+ADOPTED, NOT_ADOPTED = "adopted", "not adopted"
+"""What an outcome means where its word leaves that open."""
+LATEST = 5
+"""Outcomes that `/outcome` shows."""
+
+
+def poll_ended(call: Call[Session], event: PollEnded) -> None:
+    """Where the rules leave the outcome to a person, that person is asked. Otherwise what passes is a decision, if
+    it binds the group."""
+    tx, at, poll = call.tx, call.at, polls.find_anywhere(call.tx, event.key)
+    assert poll is not None, "a poll that was just closed"
+    if event.ending is Ending.WITHDRAWN:
+        return
+    if determination.leaves_outcome(poll):
+        if _declare_unopposed(call, poll):
+            return
+        due_at = deadline(at, group_rules.terms_of(tx, poll).determination or ANSWER_WITHIN)
+        pending_outcomes.keep(tx, poll.id, poll.group_id, at, due_at)
+        pending_outcomes.keep_parts(tx, poll.id)
+        for seat in determination.declarers(tx, poll):
+            delivery_log.wake(tx, seat.person_id, at)
+            delivery_log.wake(tx, seat.person_id, due_at)
+    elif event.ending is Ending.PASSED and poll.binding:
+        number = short_ids.next_number(tx, poll.group_id, "decision")
+        facts: dict[str, Canonical] = {"poll": poll.short}
+        if won := determination.winning_answers(poll):
+            facts["answers"] = list(won)
+        adopted = [row.poll for row in closed.parts(tx, poll.id) if results.outcome_of(tx, row).adopted]
+        if adopted:
+            facts["parts"] = [part.part for part in adopted]
+        about = audit.NewThing(poll.group_id, f"D-{number}")
+        seq = audit.note(call, "decision.adopted", about, facts, by=None)
+        _add(call, (poll, *adopted), number, seq)
+
+
+def _declare_unopposed(call: Call[Session], poll: Poll) -> bool:
+    """What a meeting agreed on and nobody opposed is declared by itself, in the first word of the rules that adopts it.
+    False: a person has to do it."""
+    tx, evidence = call.tx, results.unopposed(call.tx, poll, call.at)
+    if evidence is None:
+        return False
+    known = known_outcomes(tx, poll)
+    word = next((each for each in known if meaning(each) and not why_excluded(each, known, evidence)), None)
+    if word is None:
+        return False
+    number, length = (
+        short_ids.next_number(tx, poll.group_id, "decision"),
+        group_rules.terms_of(tx, poll).challenge,
+    )
+    until = deadline(call.at, length) if length else None
+    facts = {"poll": poll.short, "meeting": poll.agreed_in, **outcome_facts(Declared(word, adopted=True))}
+    if until:
+        facts["challenge_until"] = audit_chain.stamp(until)
+    seq = audit.note(call, "decision.unopposed", audit.NewThing(poll.group_id, f"D-{number}"), facts, by=None)
+    (row,) = _add(call, [poll], number, seq)
+    row.outcome, row.challenge_until = word, until
+    return True
+
+
+def _add(call: Call[Session], asked: Sequence[PollBase], number: int, seq: int) -> list[DecisionRow]:
+    """Add a decision for each poll or item, as its votes decided, and return the rows."""
+    rows = [
+        DecisionRow(
+            key=call.key(),
+            group_id=poll.group_id,
+            poll_id=poll.id,
+            number=number,
+            part=poll.part,
+            won=determination.winning_answers(poll),
+            decided_at=call.at,
+            changed_seq=seq,
+            changed_at=call.at,
+        )
+        for poll in asked
+    ]
+    call.tx.add_all(rows)
+    for row, poll in zip(rows, asked, strict=True):
+        if poll.parts or (not poll.part and implementation.actions(call.tx, poll.group_id, poll.id)):
+            outbox.add_timer(call.tx, Ask.path, row.key, call.at + FOLLOW_UP_EVERY)
+    return rows
+
+
+# Who declares it
+
+
+def poll_of(tx: Session, decision: Decision) -> Poll:
+    poll = polls.find_anywhere(tx, decision.poll_key)
+    assert poll is not None, "a poll is never deleted"
+    return poll
+
+
+def must_be_in_force(call: Call[Session], decision: Decision) -> None:
+    """Raises Refusal once it was replaced or set aside."""
+    if decision.state == DecisionState.SUPERSEDED:
+        raise Refusal(Text("D-{later} has replaced this decision.", later=decision.replaced_by))
+    if not decision.is_in_force:
+        raise Refusal(Text("This outcome was set aside."))
+
+
+def may_declare(call: Call[Session], poll: Poll) -> None:
+    """Raises Refusal unless the poll has closed, its outcome is left to a person, and the caller is the one."""
+    if poll.state == "withdrawn":
+        raise Refusal(Text("This poll was cancelled."))
+    if poll.state != "closed":
+        raise Refusal(
+            Text("This poll closes {closes}. Declare the outcome then.", closes=When(poll.closes_at))
+        )
+    show = voting.poll_button(poll, Text("Show result"), "poll show")
+    if not determination.leaves_outcome(poll):
+        raise Refusal(Text("The votes have decided, so there is nothing to declare."), buttons=(show,))
+    decision = decisions.of_poll(call.tx, poll.id)
+    if decision is not None and decision.state != DecisionState.SET_ASIDE:
+        text = Text("{name} has declared the outcome already.", name=phrases.who(decision.name))
+        if decision.declared_by == call.seat.number:
+            text = Text("You have declared the outcome already.")
+        elif not decision.declared_by:
+            text = Text("Nobody objected, so the outcome was declared by itself.")
+        raise Refusal(text, buttons=(show,))
+    if (
+        decision is not None
+        and poll.part
+        and (whole := decisions.by_number(call.tx, poll.group_id, decision.number))
+    ):
+        must_be_in_force(call, whole)
+    if why := determination.why_not_declarer(call.tx, poll, call.seat):
+        others = listing(*(seat.name for seat in determination.declarers(call.tx, poll)))
+        text = Text("{why} Another facilitator has to do it.", why=why)
+        if others.items:
+            text = Text("{why} Only they can do it: {others}.", why=why, others=others)
+        raise not_allowed(text)
+
+
+# The words for it
+
+
+def known_outcomes(tx: Session, poll: Poll) -> tuple[str, ...]:
+    """The outcomes that the rules of the poll name. After a tie, these are the answers that tied."""
+    return determination.tied_answers(poll) or group_rules.terms_of(tx, poll).designations or OUTCOMES
+
+
+def possible_outcomes(tx: Session, poll: Poll) -> Sequence[str]:
+    """The outcomes that votes and objections do not contradict."""
+    known, evidence = known_outcomes(tx, poll), determination.evidence(tx, poll)
+    return [each for each in known if why_excluded(each, known, evidence) is None]
+
+
+@frozen
+class Declared:
+    """An outcome in its word, and what it means: adopted or not, or the answers that won."""
+
+    outcome: str
+    adopted: bool
+    won: tuple[str, ...] = ()
+
+
+def read_outcome(call: Call[Session], poll: Poll, typed: str, means: str) -> Declared:
+    """The outcome that was typed. Raises Refusal where its word does not say what comes of the proposal, and `means`
+    does not either."""
+    outcome = _read_word(call, poll, typed)
+    choices = determination.meanings(poll, outcome)
+    if not choices:
+        has_casting_vote = outcome in determination.tied_answers(poll)
+        won = (outcome,) if has_casting_vote else ()
+        return Declared(outcome, adopted=has_casting_vote or meaning(outcome) is True, won=won)
+    named = {folded(label): choice for choice in choices for label in (choice, *results.called(choice))}
+    chosen = named.get(folded(means))
+    if chosen is None:
+        offered = ((results.outcome_name(choice), choice) for choice in choices)
+        raise malformed("means", Text("What does it mean?"), *offered)
+    won = (chosen,) if chosen in poll.options else ()
+    return Declared(outcome, adopted=chosen != NOT_ADOPTED, won=won)
+
+
+def _read_word(call: Call[Session], poll: Poll, typed: str) -> str:
+    """The word of the outcome. Raises Refusal where there is none such, or where votes contradict it."""
+    known, word = known_outcomes(call.tx, poll), folded(typed)
+    chosen = find_outcome(typed, known) or next(
+        (each for each in known if word in results.called(each)), None
+    )
+    if chosen is None:
+        names = listing(*map(results.outcome_name, known))
+        text = Text("“{typed}” is not an outcome here. Choose one of {there}.", typed=typed, there=names)
+        raise malformed("designation", text)
+    if why := why_excluded(chosen, known, determination.evidence(call.tx, poll)):
+        outcome = results.outcome_name(chosen)
+        text = Text("“{outcome}” does not fit. {why}", outcome=outcome, why=why)
+        if why is Cause.UNHEARD:
+            raise Refusal(text, buttons=results.answer_buttons(call.tx, poll.group_id, poll.id))
+        raise malformed("designation", text)
+    return chosen
+
+
+def outcome_facts(declared: Declared) -> dict[str, Canonical]:
+    """For the record."""
+    facts: dict[str, Canonical] = {
+        "outcome": declared.outcome,
+        "adopted": "yes" if declared.adopted else "no",
+    }
+    return {**facts, "answers": list(declared.won)} if declared.won else facts
+
+
+# It is declared
+
+
+def declare(call: Call[Session], command: Determine) -> Reply:
+    poll, tx = command.poll, call.tx
+    may_declare(call, poll)
+    typed, reasons = command.designation, command.rationale
+    if not reasons:
+        raise malformed("rationale", Text("Say how you weighed the objections."))
+    declared = read_outcome(call, poll, typed, command.means)
+    before, length = decisions.of_poll(tx, poll.id), group_rules.terms_of(tx, poll).challenge
+    until = deadline(call.at, length) if length else None
+    number = before.number if before else number_of(tx, poll)
+    facts: dict[str, Canonical] = {"poll": poll.short, **outcome_facts(declared)}
+    if until:
+        facts["challenge_until"] = audit_chain.stamp(until)
+    about = audit.NewThing(poll.group_id, short_id("D", number, poll.part))
+    seq = audit.note(call, "decision.determined", about, facts, rationale=reasons)
+    store(call, [poll], number, seq, declared, until, before)
+    pending_outcomes.forget(tx, poll.id)
+    if poll.part_of is None or before is not None:
+        results.announce_again(call, poll)
+    else:
+        settle_whole(call, polls.whole_of(tx, poll), seq, None, has_reasons=False)
+    outbox.refresh_cards(tx, "poll card", poll.key)
+    return Reply.of(cards.declared(poll, results.outcome_of(tx, poll).word, until))
+
+
+def number_of(tx: Session, poll: Poll) -> int:
+    """The number of a new decision. The parts of a whole share one."""
+    others = decisions.of_parts(tx, poll.part_of or poll.id)
+    return others[0].number if others else short_ids.next_number(tx, poll.group_id, "decision")
+
+
+def store(
+    call: Call[Session], asked: Sequence[Poll], number: int, seq: int, declared: Declared, until: datetime | None,
+    before: Decision | None = None,
+) -> None:  # fmt: skip
+    """The entry `seq` of the record declares this outcome of a poll, or of parts. `before` was set aside."""
+    rows = [decisions.to_change(call.tx, before, seq, call.at)] if before else _add(call, asked, number, seq)
+    for row in rows:
+        row.outcome, row.adopted, row.won = declared.outcome, declared.adopted, declared.won
+        row.declared_by, row.rationale_seq, row.challenge_until = call.seat.number, seq, until
+        row.state, row.decided_at, row.appeal_until = DecisionState.STANDS, call.at, None
+    if before is not None:
+        call.emit(SuspensionEnded(before.key))
+
+
+def settle_whole(
+    call: Call[Session], whole: Poll, seq: int, until: datetime | None, *, has_reasons: bool
+) -> None:
+    """Once no part waits, the decision on the whole is written and announced. It has no outcome of its own, so it never
+    has to follow its parts. `has_reasons`: those in the entry `seq` are for the whole, not for its last part."""
+    known = decisions.of_parts(call.tx, whole.id)
+    if len(known) < sum(part.state == "closed" for part in polls.parts(call.tx, whole.id)):
+        return
+    (row,) = _add(call, [whole], known[0].number, seq)
+    row.declared_by, row.rationale_seq, row.challenge_until = (
+        call.seat.number,
+        seq if has_reasons else 0,
+        until,
+    )
+    pending_outcomes.forget(call.tx, whole.id)
+    results.announce_again(call, whole)
+
+
+def waiting_outcomes(call: Call[Session]) -> Reply | None:
+    """`/outcome` shows what waits to be declared, then the latest outcomes."""
+    if call.group_or_none is None:
+        return None
+    waiting = [
+        cards.to_declare(poll, determination.evidence(call.tx, poll), None)
+        if can_use(call, spec_of(Determine)) and passes(may_declare, call, poll)
+        else cards.awaited(poll, [seat.name for seat in determination.declarers(call.tx, poll)])
+        for each in pending_outcomes.within(call.tx, call.group.id)
+        if (poll := polls.find_anywhere(call.tx, each.poll_key)) is not None
+    ]
+    latest = closed.decided(call.tx, call.group.id, "", LATEST * 4)
+    declared = ((row.decision, row) for row in latest if row.decision and row.decision.is_declared)
+    told = [(decision, results.outcome_of(call.tx, row)) for decision, row in islice(declared, LATEST)]
+    return Reply(cards.outcomes(waiting, told))

@@ -1,0 +1,34 @@
+"""A decision as other programs hear of it."""
+
+from __future__ import annotations
+
+from bot.framework.feature import Call
+from bot.framework.summaries import DecisionSummary
+from bot.parse.tokenizer import number_of
+from commands.governance.decisions.handlers import web_pages
+from commands.governance.decisions.handlers.implementation import history_of
+from commands.governance.decisions.models import WHOLE, Work
+from commands.polls.api import results
+from storage.decisions import decisions
+from storage.polls import closed
+from storage.session import Session
+
+
+def summary_of(call: Call[Session], short: str) -> DecisionSummary | None:
+    """None while parts wait for their outcome."""
+    tx = call.tx
+    decision = decisions.by_number(tx, call.group.id, number_of(short, "d"))
+    if decision is None:
+        return None
+    row = closed.of(tx, decision.poll_id)
+    outcome = results.outcome_of(tx, row, public=True)
+    now = history_of(tx, decision).progress(call.at)
+    return DecisionSummary(
+        entry=web_pages.entry(call, row, outcome),
+        poll=decision.poll,
+        asked_at=decision.asked_at,
+        adopted=outcome.adopted,
+        progress=now.state.value if now.parts else "",
+        is_done=now.state is Work.DONE,
+        parts={number: part.state.value for number, part in now.parts.items() if number != WHOLE},
+    )

@@ -1,0 +1,168 @@
+"""The outcomes of all parts of a poll, declared together: `full consensus = others, consensus = 2, 5, 12 to 15`."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
+from typing import Final
+
+from bot.engine.forms import MOST_FIELDS
+from bot.errors import malformed
+from bot.framework.feature import Call
+from bot.frozen import frozen
+from bot.i18n import Text, listing
+from bot.i18n.catalog import translate
+from bot.models import audit_chain
+from bot.models.audit_chain import Canonical
+from bot.models.interactions import Field, Form, Input, Reply
+from bot.models.notifications import MAILED
+from bot.rendering.phrases import first_few, lines
+from commands.governance.decisions.commands import Determine
+from commands.governance.decisions.handlers import determination
+from commands.governance.decisions.handlers.determination import (
+    Declared,
+    known_outcomes,
+    outcome_facts,
+    read_outcome,
+)
+from commands.governance.decisions.rules import deadline, find_outcome
+from commands.governance.decisions.views import cards
+from commands.polls.api import results
+from commands.polls.api.opening import group_rules
+from commands.polls.api.results import item_lists
+from storage import audit
+from storage.decisions import decisions
+from storage.engine import outbox
+from storage.objections import objections
+from storage.polls import polls
+from storage.polls.polls import Poll
+from storage.session import Session
+
+MOST_NAMED: Final = 15
+"""Numbers in a hint, which has 100 characters."""
+OTHERS: Final = Text("others")
+"""Typed for all parts that are named nowhere else."""
+
+
+@frozen
+class Named:
+    """One outcome, and its parts."""
+
+    declared: Declared
+    parts: tuple[Poll, ...]
+
+
+def declare(call: Call[Session], command: Determine) -> Reply:
+    return _declare_parts(call, command) if command.poll.parts else determination.declare(call, command)
+
+
+def _declare_parts(call: Call[Session], command: Determine) -> Reply:
+    whole, tx = command.poll, call.tx
+    determination.may_declare(call, whole)
+    waiting = _waiting(tx, whole)
+    named = _read(call, whole, waiting, command.designation, command.means)
+    length = group_rules.terms_of(tx, whole).challenge
+    until = deadline(call.at, length) if length else None
+    number = determination.number_of(tx, whole)
+    facts: dict[str, Canonical] = {
+        "poll": whole.short,
+        "outcomes": [
+            {**outcome_facts(each.declared), "parts": [part.part for part in each.parts]} for each in named
+        ],
+    }
+    if until:
+        facts["challenge_until"] = audit_chain.stamp(until)
+    about = audit.NewThing(whole.group_id, f"D-{number}")
+    seq = audit.note(call, "decision.determined", about, facts, rationale=command.rationale)
+    for each in named:
+        determination.store(call, each.parts, number, seq, each.declared, until)
+    determination.settle_whole(call, whole, seq, until, has_reasons=True)
+    outbox.refresh_cards(tx, "poll card", whole.key)
+    outcome = results.outcome_of(tx, whole)
+    saved = cards.declared(whole, outcome.word, until)
+    return Reply.of(lines(saved, outcome.levels) if outcome.levels else saved)
+
+
+def _waiting(tx: Session, whole: Poll) -> list[Poll]:
+    """The parts that have no outcome yet."""
+    known = {each.poll_id for each in decisions.of_parts(tx, whole.id)}
+    return [part for part in polls.parts(tx, whole.id) if part.state == "closed" and part.id not in known]
+
+
+def _read(
+    call: Call[Session], whole: Poll, waiting: Sequence[Poll], typed: str, means: str
+) -> Sequence[Named]:
+    """Raises Refusal where a part has no outcome or two, or its votes contradict it."""
+    known, by_number = known_outcomes(call.tx, whole), {part.part: part for part in waiting}
+    chosen: dict[str, str] = {}
+    rest = ""
+    for item in filter(None, map(str.strip, typed.split("|"))):
+        name, _, which = (text.strip() for text in item.partition("="))
+        outcome = find_outcome(name, known)
+        if outcome is None:
+            there = listing(*map(results.outcome_name, known))
+            raise malformed(
+                "designation",
+                Text("“{typed}” is not an outcome here. Choose one of {there}.", typed=name, there=there),
+            )
+        if item_lists.means_others(which):
+            rest = outcome
+            continue
+        try:
+            numbers = item_lists.read_numbers(which, [*by_number])
+        except item_lists.UnknownPart as unknown:
+            raise malformed(
+                "designation", Text("Part {part} waits for no outcome.", part=unknown.args[0])
+            ) from None
+        if twice := [number for number in numbers if number in chosen]:
+            raise malformed("designation", Text("You name part {part} twice.", part=twice[0]))
+        chosen |= dict.fromkeys(numbers, outcome)
+    if left := [number for number in by_number if number not in chosen and not rest]:
+        parts = listing(*item_lists.write_numbers(left, [*by_number]))
+        raise malformed("designation", Text("These have no outcome yet: {parts}.", parts=parts))
+    found: dict[Declared, list[Poll]] = {}
+    for number, part in by_number.items():
+        declared = read_outcome(call, part, chosen.get(number, rest), means)
+        found.setdefault(declared, []).append(part)
+    ordered = sorted(found.items(), key=lambda each: known.index(each[0].outcome))
+    return [Named(declared, tuple(parts)) for declared, parts in ordered]
+
+
+# The window
+
+
+def window(call: Call[Session], whole: Poll, form: Form) -> Form:
+    """A field for each outcome. A chat has room for four, and the page for all."""
+    known, waiting = known_outcomes(call.tx, whole), _waiting(call.tx, whole)
+    on_page = call.account.platform == MAILED
+    typed = _typed(next((field.value for field in form.fields if field.name == "designation"), ""), known)
+    fault = next((field.fault for field in form.fields if field.name == "designation"), None)
+    against = objections.against(call.tx, whole.id).parts
+    numbers = [part.part for part in waiting]
+    named = item_lists.write_numbers([number for number in numbers if number in against], numbers)
+    hints: list[Text | None] = [Text("Filled in: all others."), Text("Numbers, such as 2, 5, 12 to 15.")]
+    if named:
+        hints.append(Text("Objections: {parts}.", parts=first_few(named, MOST_NAMED)))
+    hints += [None] * len(known)
+    asked = [
+        Field(
+            f"designation {outcome}=",
+            results.outcome_name(outcome),
+            Input.TEXT,
+            value=typed.get(
+                outcome, "" if typed or place else translate(OTHERS.source, call.reader.language)
+            ),
+            hint=hints[place],
+            fault=fault if not place else None,
+            most=500,
+        )
+        for place, outcome in enumerate(known if on_page else known[: MOST_FIELDS - 1])
+    ]
+    others = tuple(field for field in form.fields if field.name == "rationale")
+    title = Text("Declare {n} outcomes", n=len(waiting))
+    return replace(form, title=title, fields=(*asked, *others), submit=Text("Declare outcomes"), faults=())
+
+
+def _typed(typed: str, known: Sequence[str]) -> Mapping[str, str]:
+    parts = (item.partition("=") for item in typed.split("|") if "=" in item)
+    return {outcome: which.strip() for name, _, which in parts if (outcome := find_outcome(name, known))}

@@ -1,0 +1,138 @@
+"""What is shown of decisions: in the details of their poll, alone and in a list."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from bot.blocks import Block, Button
+from bot.framework.buttons import next_page, search_page
+from bot.framework.feature import Call, RelatedDetails, passes
+from bot.i18n import Text
+from bot.models.interactions import Reply
+from bot.models.members import Role
+from commands.governance.decisions.commands import List, Show, Status
+from commands.governance.decisions.handlers import appeals as guards
+from commands.governance.decisions.handlers import implementation, web_pages
+from commands.governance.decisions.handlers.determination import may_declare, poll_of
+from commands.governance.decisions.handlers.review import require_can_supersede
+from commands.governance.decisions.views import cards
+from commands.polls.api import results, voting
+from storage.db.normalize import folded, has_words
+from storage.decisions import appeals, decisions
+from storage.decisions.decisions import Decision
+from storage.polls import closed
+from storage.polls.polls import Poll
+from storage.session import Session
+
+LISTED, ON_PAGE = 10, 50
+"""Decisions in one answer, and on a page of the web."""
+
+
+# In the details of the poll
+
+
+def within(call: Call[Session], poll: Poll) -> RelatedDetails:
+    """What came after the decision, and what this reader can do."""
+    decision = decisions.of_poll(call.tx, poll.id)
+    can_declare = (
+        poll.state == "closed" and _acts_as(call, Role.FACILITATOR) and passes(may_declare, call, poll)
+    )
+    declare = (
+        (voting.poll_button(poll, Text("Declare outcome"), "decision determine"),) if can_declare else ()
+    )
+    if decision is None:
+        return RelatedDetails(buttons=declare)
+    # In a chat the details of a poll have **Add action** already.
+    follow_up = (
+        each for each in implementation.buttons(call, decision) if call.is_page or each.path == Status.path
+    )
+    buttons = *declare, *follow_up, *_buttons(call, decision)
+    manage, follows = tuple(_manage(call, decision)), implementation.shown(call, decision)
+    if call.is_page and not decision.part:
+        return RelatedDetails(_after(call, decision), buttons, manage, first=follows)
+    return RelatedDetails((*follows, *_after(call, decision)), buttons, manage)
+
+
+def _after(call: Call[Session], decision: Decision) -> tuple[Block, ...]:
+    rows, minority = appeals.of(call.tx, decision.id), appeals.minority(call.tx, decision.id)
+    return cards.on_page(rows, minority) if call.is_page else cards.details(decision, rows, minority)
+
+
+def _acts_as(call: Call[Session], role: Role) -> bool:
+    return call.seat_or_none is not None and call.seat_or_none.acts_as.rank >= role.rank
+
+
+def _buttons(call: Call[Session], decision: Decision) -> Iterable[Button]:
+    if not _acts_as(call, Role.MEMBER) or not decision.is_in_force:
+        return
+    offers = (
+        (guards.may_answer, cards.answers(decision)),
+        (guards.may_accept, (cards.button(decision, Text("Accept"), "decision accept"),)),
+        (guards.may_appeal, (cards.button(decision, Text("Appeal"), "decision appeal"),)),
+        (guards.may_support, (cards.button(decision, Text("Support"), "decision sign"),)),
+        (guards.may_rule, cards.rulings(decision)),
+        (guards.may_challenge, (cards.button(decision, Text("Challenge"), "decision challenge"),)),
+    )
+    for guard, buttons in offers if decision.is_declared else ():
+        if passes(guard, call, decision):
+            yield from buttons
+    yield cards.button(decision, Text("Add minority view"), "decision minority")
+
+
+def _manage(call: Call[Session], decision: Decision) -> Iterable[Button]:
+    if not _acts_as(call, Role.FACILITATOR) or not decision.is_in_force:
+        return
+    yield cards.button(decision, Text("Set review date"), "decision review")
+    if passes(require_can_supersede, call, decision):
+        yield cards.button(decision, Text("Replace"), "decision supersede")
+
+
+# Alone, and in a list
+
+
+def show(call: Call[Session], command: Show) -> Reply:
+    decision = command.decision
+    if call.is_page:
+        return web_pages.shown(call, decision)
+    outcome = results.outcome_of(call.tx, poll_of(call.tx, decision), public=call.is_outside)
+    buttons = *implementation.buttons(call, decision), *_buttons(call, decision)
+    after = *implementation.shown(call, decision), *_after(call, decision)
+    return Reply(cards.shown(decision, outcome, after, buttons))
+
+
+def list_decisions(call: Call[Session], command: List) -> Reply:
+    """On a page of the web, what ended without a decision stands beside them."""
+    most, state, wanted = ON_PAGE if call.is_page else LISTED, command.state or "", folded(command.search)
+    skip = (command.page - 1) * most
+    end = skip + most + 1
+    found = closed.decided(
+        call.tx, call.group.id, state, web_pages.SEARCHED if wanted else end, since=call.begins
+    )
+    matches = [each for each in found if each.decision and has_words(_searched(each.decision), wanted)]
+    following = next_page(
+        Text("Older"), List.path, call.group.id, command.page, state=state, search=command.search
+    )
+    if not call.is_page:
+        here = matches[skip:end]
+        told = [
+            (
+                each.decision,
+                results.outcome_of(call.tx, each, public=call.is_outside),
+                implementation.brief(call.tx, each.decision, call.at),
+            )
+            for each in here[:most]
+            if each.decision
+        ]
+        return Reply(cards.listed(told, call.group.name, following if len(here) > most else None))
+    rows = (matches if state else web_pages.latest(call, matches[:end], end, wanted))[skip:end]
+    entries = [*web_pages.entries(call, rows)]
+    title, more = (
+        Text("Decisions of {group}", group=call.group.name),
+        following if len(entries) > most else None,
+    )
+    return Reply(search_page(title, List.path, command.search, tuple(entries[:most]), more))
+
+
+def _searched(decision: Decision) -> str:
+    """All that somebody may remember of it."""
+    return f"{decision.short} {decision.poll} {decision.question} {decision.text} {decision.rationale}"

@@ -1,0 +1,252 @@
+"""How far a decision is carried out: the five states, how people type them, and what follows from updates and actions.
+
+Five are enough. ICANN began its follow-up of reviews with "partially complete" and "implementation design", and dropped
+both.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
+from datetime import datetime
+from enum import StrEnum
+from typing import Final
+
+from bot.errors import Misread
+from bot.framework.commands import Choice
+from bot.frozen import frozen
+from bot.i18n import Text
+from bot.i18n.input_words import means, one_of, pattern
+from commands.polls.api.results import item_lists
+from storage.action_items import ActionView, Step, as_it_was
+from storage.decisions.implementation import Update
+
+
+class Work(StrEnum):
+    DONE = "done"
+    UNDER_WAY = "under-way"
+    PASSED_ON = "passed-on"
+    STOPPED = "stopped"
+    NOT_STARTED = "not-started"
+    PARTLY_IMPLEMENTED = "partly-implemented"
+    """Derived for a decision from its recommendations. Nobody can set it."""
+
+    @property
+    def is_open(self) -> bool:
+        return self in (Work.NOT_STARTED, Work.UNDER_WAY)
+
+
+SETTABLE: Final = {
+    Work.DONE: Text("Done", context="decision"),
+    Work.UNDER_WAY: Text("Under way"),
+    Work.PASSED_ON: Text("Passed on"),
+    Work.STOPPED: Text("Stopped"),
+    Work.NOT_STARTED: Text("Not started"),
+}
+LABELS: Final = {**SETTABLE, Work.PARTLY_IMPLEMENTED: Text("Partly implemented")}
+_STATES: Final = Choice(
+    about=Text("how far it is"),
+    of=Work,
+    labels=tuple(SETTABLE.items()),
+    also=(
+        (Work.DONE, "finished, complete, completed, implemented, closed, close"),
+        (Work.UNDER_WAY, "underway, in progress, started, ongoing, doing, wip"),
+        (Work.PASSED_ON, "handed over, handed on, forwarded, referred, reported, reported back"),
+        (Work.STOPPED, "cancelled, canceled, abandoned, dropped"),
+        (Work.NOT_STARTED, "planned, todo, to do"),
+    ),
+)
+
+# What people type
+
+NOTHING_NEW: Final = "nothing new"
+OTHERS: Final = "others"
+_WHICH_PARTS: Final = Text("Which parts? Write numbers, such as 2, 5, 12 to 15.")
+Said = tuple[tuple[Work, str], ...]
+"""Each state with its parts as they were typed, or `OTHERS`, or nothing for the whole. Empty: there is nothing new."""
+_UNCHANGED: Final = one_of("nothing new, unchanged, no change, no news")
+_ALL: Final = one_of("all, all parts, everything")
+_MARKS: Final = str.maketrans("、，،；؛：＝", ",,,;;:=")
+_ITEMS: Final = r"[|;\n]|(?<=[^\W\d]),|,(?=\s*(?!{and}\b)[^\W\d])"
+"""Commas stand between numbers, too: `done 1, 2, under way 3`."""
+_NUMBERS: Final = (
+    r"(?:(?:{part}s?|{recommendation}s?) )?(\d(?:[\d\s.,&–—-]|\b(?:{to}|{through}|{and}|[àaey]|al|et)\b)*)"
+)
+
+
+def read_states(typed: str) -> Said:
+    """`done`, `nothing new`, or `done = 16 to 18, 30 | under way = others`. Raises Misread."""
+    typed = re.sub(r"(?i)\b[pd]-[0-9]+\.(?=[0-9])", "", typed).translate(_MARKS).strip()
+    if typed.casefold() in _UNCHANGED or means(typed, "Nothing new"):
+        return ()
+    said = tuple(_read_item(item.strip()) for item in pattern(_ITEMS).split(typed) if item.strip())
+    if not said or (len(said) > 1 and not all(which for _, which in said)):
+        raise Misread(_WHICH_PARTS)
+    if sum(which == OTHERS for _, which in said) > 1:
+        raise Misread(Text("Only one state can be for the others."))
+    return said
+
+
+def _read_item(item: str) -> tuple[Work, str]:
+    """A state and its parts, in either order."""
+    if (state := _STATES.meant(item)) in SETTABLE:
+        return Work(state), ""
+    for gap in re.finditer(r"\s*[=:]\s*|\s+", item):
+        left, right = item[: gap.start()], item[gap.end() :]
+        for word, which in ((left, right), (right, left)):
+            state = meant if (meant := _STATES.meant(word)) in SETTABLE else None
+            if state and (parts := _read_parts(which)):
+                return Work(state), parts
+            if state and gap[0].strip():
+                raise Misread(_WHICH_PARTS)
+    word = re.sub(r"[=:].*|\s\d.*", "", item, flags=re.DOTALL).strip()
+    raise Misread(
+        Text("“{typed}” is no state. Write done, under way, passed on or stopped.", typed=word or item)
+    )
+
+
+def _read_parts(which: str) -> str:
+    if which and (item_lists.means_others(which) or means(which, OTHERS) or which.casefold() in _ALL):
+        return OTHERS
+    numbers = pattern(_NUMBERS).fullmatch(which)
+    return pattern(r"\s{and}\s").sub(", ", pattern(r"\s{to}\s").sub("-", numbers[1])) if numbers else ""
+
+
+# What follows from the record
+
+WHOLE: Final = ""
+"""The number of the only part of a decision without parts."""
+
+
+@frozen
+class PartProgress:
+    state: Work = Work.NOT_STARTED
+    since: datetime | None = None
+    """When a facilitator or an action last said something of it."""
+    note: str = ""
+    actions: tuple[ActionView, ...] = ()
+    """Those that are open, the first due first."""
+    may_be_done: bool = False
+    """Its last action is done, and no facilitator has said since whether the part is."""
+
+
+@frozen
+class Progress:
+    """How far a decision is at the moment `at`."""
+
+    at: datetime
+    parts: Mapping[str, PartProgress]
+    """Those that were adopted, by number, in their order. Empty: there is nothing to carry out."""
+    late: tuple[tuple[str, ActionView], ...] = ()
+    """Open actions that are late, each with its part. One for all parts has `WHOLE`."""
+    updated_at: datetime | None = None
+    """When a facilitator last followed it up. **Nothing new** counts, too."""
+    note: str = ""
+    """What they wrote then."""
+
+    def numbers(self, state: Work) -> list[str]:
+        return [number for number, part in self.parts.items() if part.state is state]
+
+    @property
+    def is_open(self) -> bool:
+        return any(part.state.is_open for part in self.parts.values())
+
+    @property
+    def is_followed(self) -> bool:
+        """Whether anybody has said anything of it. Many decisions need no work."""
+        return bool(self.parts and self.late) or any(part.since for part in self.parts.values())
+
+    @property
+    def state(self) -> Work:
+        """Of the whole: under way while any part is open, and implemented only if all parts are."""
+        states = {part.state for part in self.parts.values()}
+        if self.is_open:
+            return Work.NOT_STARTED if states == {Work.NOT_STARTED} else Work.UNDER_WAY
+        if Work.DONE in states:
+            return Work.DONE if len(states) == 1 else Work.PARTLY_IMPLEMENTED
+        return Work.PASSED_ON if Work.PASSED_ON in states else Work.STOPPED
+
+
+@frozen
+class History:
+    """All that the record says of the work on one decision. It is the only source of its progress."""
+
+    titles: Mapping[str, str]
+    """Of all parts by number, also of those that were not adopted. Empty for a decision without parts."""
+    adopted: Sequence[str]
+    replaced: Mapping[str, datetime]
+    """When another decision took the place of a single part. Until then the part counts."""
+    steps: Sequence[Update | Step]
+    """The oldest first."""
+    actions: Mapping[int, ActionView]
+    """By number."""
+
+    def progress(self, at: datetime) -> Progress:
+        """An action item can only move its part from "not started" to "under way". Facilitators set all else."""
+        gone = {number for number, when in self.replaced.items() if when <= at}
+        said = {number: PartProgress() for number in self.adopted if number not in gone}
+        said_in = dict.fromkeys(said, 0)
+        begun: dict[int, Step] = {}
+        ended: dict[int, Step] = {}
+        last: Update | None = None
+        for step in (each for each in self.steps if each.at <= at):
+            if isinstance(step, Update):
+                last, states = step, self._states(step)
+                for number in said.keys() & states.keys():
+                    said[number] = PartProgress(states[number], step.at, step.note)
+                    said_in[number] = step.seq
+                answered = states or said  # "Nothing new" answers for all.
+                ended = {
+                    number: done._replace(kind="") if self._part_of(number) in answered else done
+                    for number, done in ended.items()
+                }
+            elif step.kind == "action.done":
+                ended.setdefault(step.number, step)
+            elif not step.is_move:
+                ended.pop(step.number, None)
+                begun.pop(step.number, None)
+                if step.kind != "action.dropped":
+                    begun[step.number] = step
+        moves = [step for step in self.steps if isinstance(step, Step) and step.is_move]
+        still_open = sorted(
+            (as_it_was(self.actions[number], moves, at) for number in begun.keys() - ended.keys()),
+            key=lambda action: (action.due_at is None, action.due_at or at, action.number),
+        )
+        parts = {}
+        for number, part in said.items():
+            own = tuple(action for action in still_open if self._part_of(action.number) == number)
+            new = [
+                step.at for step in begun.values()
+                if self._part_of(step.number) == number and step.seq > said_in[number]
+            ]  # fmt: skip
+            if part.state.is_open and (new or (own and part.state is Work.NOT_STARTED)):
+                part = replace(part, state=Work.UNDER_WAY, since=max(new, default=part.since))
+            is_unanswered = any(step.kind and self._part_of(step.number) == number for step in ended.values())
+            may_be_done = is_unanswered and not own and part.state is Work.UNDER_WAY
+            parts[number] = replace(part, actions=own, may_be_done=may_be_done)
+        still_due = {number for number, part in parts.items() if part.state.is_open}
+        late = tuple(
+            (number, action)
+            for action in still_open
+            if action.due_at is not None and action.due_at <= at
+            if (number := self._part_of(action.number)) in still_due or (number == WHOLE and still_due)
+        )
+        return Progress(at, parts, late, last.at if last else None, last.note if last else "")
+
+    def _part_of(self, action: int) -> str:
+        return self.actions[action].poll.partition(".")[2] if self.titles else WHOLE
+
+    def _states(self, update: Update) -> dict[str, Work]:
+        """What an entry says, by part. One state alone is for all that the entry is about."""
+        facts, part = json.loads(update.body).get("facts", {}), update.subject.partition(".")[2]
+        named = (
+            {facts["state"]: [part] if part else self.adopted} if "state" in facts else facts.get("parts", {})
+        )
+        return {
+            number: Work(state)
+            for word, parts in named.items()
+            if (state := _STATES.meant(word))
+            for number in parts
+        }

@@ -1,0 +1,100 @@
+"""Elections and terms: from the call for names to places that have an end."""
+
+from __future__ import annotations
+
+from bot.framework.feature import (
+    AnonymousEntry,
+    Feature,
+    Handler,
+    Lookup,
+    MemberLeft,
+    MembersChanged,
+    MembersRemoved,
+    Overview,
+    PublicEntry,
+)
+from bot.framework.summaries import Power, Section
+from bot.i18n import Plural, Text
+from commands.governance.elections import commands
+from commands.governance.elections.handlers import (
+    candidacy,
+    details,
+    expired_terms,
+    nominations,
+    results,
+    vacancies,
+)
+from commands.polls.api.opening import ConsequenceDue
+from storage import elections
+from storage.members import terms_of_office as stored_terms
+from storage.session import Session
+
+feature = Feature[Session](
+    name="election",
+    about=Text("elections and terms"),
+    commands=(
+        Handler(commands.Elect, candidacy.elect),
+        Handler(
+            commands.Stand,
+            nominations.stand,
+            {"poll": nominations.require_can_nominate},
+            window=nominations.fill_form,
+        ),
+        Handler(
+            commands.Nominate,
+            nominations.nominate,
+            {"poll": nominations.require_can_nominate},
+            window=nominations.fill_nomination_form,
+        ),
+        Handler(
+            commands.Withdraw,
+            nominations.withdraw,
+            {"poll": nominations.require_can_withdraw},
+            suits={"poll": nominations.is_current},
+            undo=candidacy.stand_again,
+        ),
+        Handler(commands.Again, candidacy.again, {"poll": candidacy.may_ask_again}),
+        Handler(commands.ExpireOffers, vacancies.expire_offers),
+        Handler(commands.Release, expired_terms.release, undo=expired_terms.take_back),
+        Handler(commands.TermsEnd, expired_terms.end),
+    ),
+    records=(
+        Lookup(
+            commands.GROUP,
+            expired_terms.find_group,
+            lambda call, typed, suits: (),
+            lambda group: str(group.id),
+            within={"poll": details.within},
+        ),
+    ),
+    on={
+        ConsequenceDue: results.poll_ended,
+        MemberLeft: vacancies.members_changed,
+        MembersChanged: vacancies.members_changed,
+        MembersRemoved: vacancies.members_changed,
+    },
+    overview=Overview(
+        waits=(nominations.list_inbox_items, expired_terms.needs),
+        sought=(elections.ANY, stored_terms.COORDINATED),
+        lines={Section.SERVING: expired_terms.on_pinned_card},
+        page=expired_terms.on_group_page,
+    ),
+    powers={
+        "member.released": Power(lambda n: Plural("{n} term ended", "{n} terms ended", n=n), "member.kept"),
+    },
+    entries={
+        "election.called": PublicEntry(Text("Election begun")),
+        "election.stood": PublicEntry(Text("Somebody stands for election")),
+        "election.withdrew": PublicEntry(Text("Name taken out of an election")),
+        "election.won": PublicEntry(Text("Role given after an election")),
+        "election.term-ended": PublicEntry(Text("Term ended")),
+        "election.asked": Text("Next in the vote asked to follow"),
+        "election.declined": Text("Free place declined"),
+        "election.followed": PublicEntry(Text("Next in the vote follows")),
+        "election.offer-expired": Text("Offer of a vacant seat expired"),
+        "election.nominated": AnonymousEntry(Text("Nomination")),
+        "election.nomination-declined": AnonymousEntry(Text("Nomination declined")),
+        "member.released": Text("Term ended"),
+        "member.kept": Text("End of a term taken back"),
+    },
+)

@@ -1,0 +1,187 @@
+"""The commands about elections and terms, as people type them."""
+
+from datetime import datetime
+from enum import StrEnum
+from typing import Annotated
+
+from bot.framework.commands import (
+    Begin,
+    Choice,
+    Command,
+    Line,
+    Lines,
+    Menu,
+    Moment,
+    Named,
+    Person,
+    Record,
+    Right,
+    Scope,
+    Whole,
+)
+from bot.i18n import Text
+from bot.models.auth import AuthLevel
+from bot.models.members import ROLE_WORDS, Group
+from storage.members import terms_of_office
+from storage.polls.polls import Poll
+
+MOST_PLACES = 25
+STATEMENT = 600
+"""Characters of what somebody says who stands."""
+GROUP = "group with terms"
+
+_poll = Record("poll", about=Text("which election"))
+
+
+class Elected(StrEnum):
+    """What people can be elected to."""
+
+    COORDINATOR = "coordinator"
+    FACILITATOR = "facilitator"
+    MEMBER = "member"
+
+
+class Elect(Command):
+    path = "election open"
+    also = ("member elect", "election new", "election create")
+    menu = Menu.MANAGE
+    begins = (Begin(Text("Election"), Text("People stand, then members vote.")),)
+    title, submit = Text("New election"), Text("Ask who stands")
+    about = Text("Ask who stands, then let members vote")
+    right = Right.FACILITATOR
+    form = ("role", "seats", "closes")
+    example = Text('/election open "Who coordinates in 2030?" coordinator seats:2 until:"31 december 2030"')
+
+    question: Annotated[str, Line(about=Text("for what"), label=Text("Question"), most=200)]
+    role: Annotated[
+        Elected,
+        Choice(
+            about=Text("coordinator, facilitator or member"),
+            label=Text("They become"),
+            of=Elected,
+            labels=(
+                (Elected.COORDINATOR, Text("Coordinator")),
+                (Elected.FACILITATOR, Text("Facilitator")),
+                (Elected.MEMBER, Text("Member")),
+            ),
+            also=tuple((Elected(role.value), word) for word, role in ROLE_WORDS.items()),
+        ),
+    ] = Elected.COORDINATOR
+    seats: Annotated[
+        int, Whole(about=Text("how many are elected"), label=Text("How many?"), least=1, most=MOST_PLACES)
+    ] = 1
+    until: Annotated[
+        datetime, Moment(about=Text("last day of their term"), label=Text("Last day of their term"), day=True)
+    ]
+    closes: Annotated[
+        datetime | None,
+        Moment(
+            about=Text("until when people can stand, usually two weeks"),
+            label=Text("People can stand until"),
+            needs_name=True,
+        ),
+    ] = None
+    per_organisation: Annotated[
+        int,
+        Whole(
+            about=Text("most places of one organisation"),
+            label=Text("Places of one organisation"),
+            most=MOST_PLACES,
+        ),
+    ] = 0
+
+
+class Again(Command):
+    path = "election again"
+    about = Text("Ask again who stands")
+    right = Right.FACILITATOR
+    example = "/election again P-1"
+
+    poll: Annotated[Poll, _poll]
+
+
+class Stand(Command):
+    path = "election stand"
+    also = ("member stand",)
+    title = submit = Text("Stand")
+    about = Text("Stand for election, or nominate somebody")
+    right = Right.SEATED
+    form = ("statement",)
+    example = Text('/election stand P-1 "I have led two drafting teams."')
+
+    poll: Annotated[Poll, _poll]
+    statement: Annotated[
+        str,
+        Lines(
+            about=Text("a few sentences for the voters, or for the nominee"),
+            label=Text("Why do you stand?"),
+            hint=Text("Members read this."),
+            most=STATEMENT,
+        ),
+    ] = ""
+    who: Annotated[
+        Named | None, Person(about=Text("whom you nominate, if not yourself"), label=Text("Who?"))
+    ] = None
+
+
+class Nominate(Command):
+    """Unlike `Stand`, it requires a nominee, so that it never makes the caller a candidate by omission."""
+
+    path = "election nominate"
+    title = submit = Text("Nominate somebody")
+    about = Text("Nominate somebody for election")
+    right = Right.SEATED
+    form = ("reason",)
+    example = Text('/election nominate P-1 @ben "He knows our rules well."')
+
+    poll: Annotated[Poll, _poll]
+    who: Annotated[Named, Person(about=Text("whom"), label=Text("Who?"))]
+    reason: Annotated[
+        str,
+        Lines(
+            about=Text("a few sentences for the nominee"),
+            label=Text("Why do you nominate them?"),
+            hint=Text("The nominee reads this."),
+            most=STATEMENT,
+        ),
+    ] = ""
+
+
+class Withdraw(Command):
+    path = "election withdraw"
+    also = ("election stand down", "member stand down", "member stand aside", "member withdraw")
+    ends = True
+    title = submit = Text("Stand no longer")
+    about = Text("Withdraw from an election, or decline a nomination")
+    right = Right.SEATED
+    min_auth = AuthLevel.LINK
+    example = "/election withdraw P-1"
+
+    poll: Annotated[Poll, _poll]
+
+
+class Release(Command):
+    path = "election release"
+    also = ("member release",)
+    ends = True
+    about = Text("Let go those whose term is over")
+    right = Right.COORDINATOR
+    example = "/election release"
+
+
+class TermsEnd(Command):
+    path = terms_of_office.ENDS
+    about = Text("Terms have ended")
+    right = Right.CLOCK
+    scope = Scope.NONE
+
+    terms_of: Annotated[Group, Record(GROUP, about=Text("whose group"))]
+
+
+class ExpireOffers(Command):
+    path = "election offers"
+    about = Text("The offer of a vacant seat has expired")
+    right = Right.CLOCK
+    scope = Scope.NONE
+
+    offers_of: Annotated[Group, Record(GROUP, about=Text("whose group"))]

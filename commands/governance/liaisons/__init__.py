@@ -1,0 +1,85 @@
+"""Requests: a group asks another one, or anybody in its family, and gets an answer."""
+
+from __future__ import annotations
+
+from bot.framework.feature import Feature, GroupCloses, Handler, Lookup, Message, Overview
+from bot.framework.summaries import Section
+from bot.i18n import Text
+from commands.governance.liaisons import commands, lookup, permissions
+from commands.governance.liaisons.handlers import requests, show, transitions
+from commands.governance.liaisons.handlers.requests import restore
+from commands.polls.api.opening import ConsequenceDue, PollReopened
+from storage import liaisons
+from storage.session import Session
+
+feature = Feature[Session](
+    name="request",
+    about=Text("requests: groups ask each other"),
+    commands=(
+        Handler(commands.Ask, requests.ask, window=requests.window, alone=show.alone),
+        Handler(commands.List, show.list_requests),
+        Handler(commands.Show, show.show),
+        Handler(commands.Take, requests.take, {"request": permissions.may_take}, undo=restore),
+        Handler(commands.Move, requests.move, {"request": permissions.may_move}, undo=restore),
+        Handler(commands.Pass, requests.pass_on, {"request": permissions.may_hand_over}, undo=restore),
+        Handler(commands.Answer, requests.answer, {"request": permissions.may_answer}, undo=restore),
+        Handler(commands.Dispute, requests.dispute, {"request": permissions.may_dispute}, undo=restore),
+        Handler(commands.Consult, requests.consult, {"request": permissions.may_hand_over}),
+        Handler(commands.Accept, requests.accept, {"request": permissions.may_accept}, undo=restore),
+        Handler(
+            commands.Decline,
+            requests.decline,
+            {"request": permissions.may_decline},
+            undo=restore,
+        ),
+        Handler(
+            commands.Withdraw,
+            requests.withdraw,
+            {"request": permissions.may_withdraw},
+            undo=restore,
+        ),
+        Handler(commands.Follow, requests.follow),
+    ),
+    records=(
+        Lookup(
+            "request",
+            lookup.find,
+            lookup.suggest,
+            letter="Q",
+            which=Text("Which request do you mean?"),
+            began=lookup.public_since,
+        ),
+        Lookup("receiver", lookup.find_receiver, lookup.suggest_receivers, lambda receiver: receiver.typed),
+    ),
+    messages=(Message(transitions.OFFER, show.offer_card), Message(transitions.ANSWER, show.answer_card)),
+    on={
+        ConsequenceDue: requests.call_ended,
+        PollReopened: requests.call_reopened,
+        GroupCloses: requests.group_closes,
+    },
+    overview=Overview(
+        waits=(show.needs,),
+        sought=(liaisons.WAITING,),
+        lines={Section.WORK: show.work},
+        page=show.on_group_page,
+        news=show.answers,
+    ),
+    # None is a `PublicEntry`: they have the words of other groups.
+    entries={
+        "request.asked": Text("Request sent"),
+        "request.offered": Text("Request for anybody"),
+        "request.taken": Text("Request taken"),
+        "request.moved": Text("New date of a request"),
+        "request.consulted": Text("Members asked about a request"),
+        "request.called-off": Text("Call about a request cancelled"),
+        "request.passed": Text("Request passed on"),
+        "request.reported": Text("Request under way"),
+        "request.answered": Text("Request answered"),
+        "request.disputed": Text("Answer to a request not accepted"),
+        "request.accepted": Text("Answer to a request accepted"),
+        "request.declined": Text("Request given back"),
+        "request.withdrawn": Text("Request withdrawn"),
+        "request.lapsed": Text("Request not taken in time"),
+        transitions.UNDONE: Text("Change of a request undone"),
+    },
+)

@@ -1,0 +1,214 @@
+"""Each change of a request passes here. It is written once, entered in the record of every group on it, and told."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from datetime import datetime
+from typing import Any, TypedDict, Unpack
+
+from bot.blocks import Button
+from bot.framework.commands import Command
+from bot.framework.feature import Call
+from bot.framework.undo import changed_since, undo_step
+from bot.models import audit_chain
+from bot.models.audit_chain import Canonical
+from commands.governance.liaisons.rules import Kind, next_reminder
+from storage import audit, liaisons
+from storage.account import delivery_log, notifications
+from storage.db.short_ids import next_number
+from storage.digests import pinned_card
+from storage.engine import outbox
+from storage.groups import groups, subgroups
+from storage.liaisons import Request, RequestRow, Side, SideBase, SideRow, Status, Step
+from storage.members import memberships, people
+from storage.session import Session
+
+OFFER, ANSWER = "request offer", "request answer"
+"""Cards in channels. The subject of an offer is the key of its request, that of an answer `key/step`."""
+UNDONE = "request.undone"
+
+
+class RequestChanges(TypedDict, total=False):
+    """The values of a request that a step can change."""
+
+    state: Status
+    holder_id: int
+    taken_by: int
+    due_at: datetime
+
+
+def add_side(
+    call: Call[Session],
+    request_id: int,
+    group_id: int,
+    from_id: int,
+    *,
+    is_advice: bool = False,
+    is_unknown: bool = False,
+) -> None:
+    """The group is on the request from now on. If it was before, it keeps its number."""
+    tx = call.tx
+    people.lock(tx, group_id)
+    side = tx.get(SideRow, (request_id, group_id))
+    if side is None:
+        number = next_number(tx, group_id, "request")
+        side = SideRow(
+            request_id=request_id, group_id=group_id, number=number, from_id=from_id, since=call.at
+        )
+    side.from_id, side.is_advice, side.is_unknown = from_id, is_advice, is_unknown
+    side.left_at, side.is_open, side.changed_at = 0, True, call.at
+    tx.add(side)
+
+
+def offer(call: Call[Session], request: Request) -> None:
+    """The whole family of the group that asks sees it."""
+    tx = call.tx
+    others = [group.id for group in subgroups.members(tx, request.asker_id)]
+    for group_id in others:
+        add_side(call, request.id, group_id, request.asker_id)
+    for group_id in (request.asker_id, *others):
+        for home in groups.homes(tx, group_id):
+            outbox.post_card(tx, OFFER, request.key, home, call.at)
+        delivery_log.wake_email_members(tx, group_id, call.at)
+
+
+def take(
+    call: Call[Session],
+    request: Request,
+    kind: Kind,
+    *,
+    text: str = "",
+    poll_key: str = "",
+    leaving: Iterable[int] = (),
+    **changes: Unpack[RequestChanges],
+) -> Request:
+    """The group that has `request` takes a step. `changes`: new values of the request. `leaving`: groups for which this
+    is the last step. Returns the request as it is then."""
+    tx, group_id, gone = call.tx, request.group_id, set(leaving)
+    now = _update_request(tx, request, changes)
+    step = Step(
+        request_id=request.id,
+        group_id=group_id,
+        kind=kind.value,
+        to_id=now.holder_id,
+        text=text,
+        poll_key=poll_key,
+        due_at=now.due_at,
+        at=call.at,
+    )
+    step_id = tx.save(step).id
+    facts: dict[str, Canonical] = {"state": now.state, "due": audit_chain.stamp(now.due_at)}
+    if said := request.text if kind in (Kind.ASKED, Kind.OFFERED) else text:
+        facts["text"] = said
+    for side in liaisons.sides(tx, request.id):
+        if side.left_at:
+            continue
+        is_own, leaves = side.group_id == group_id, side.group_id in gone
+        row = tx.get_one(SideRow, (request.id, side.group_id))
+        row.is_unknown = side.is_unknown and not (is_own and kind is not Kind.DECLINED)
+        row.left_at, row.is_open = step_id if leaves else 0, not leaves and not now.is_over
+        row.changed_at = call.at
+        _enter(call, side, side.group_id if kind is Kind.LAPSED else group_id, f"request.{kind}", facts)
+        only_looks = now.state == Status.OFFERED and side.group_id != request.asker_id
+        is_within = request.holder_id == request.asker_id  # One of its own members has taken it.
+        if not ((is_own and call.seat_or_none and not is_within) or leaves or only_looks):
+            _tell(call, now, side)
+    if kind is Kind.ANSWERED and group_id != request.asker_id:
+        delivery_log.wake_email_members(tx, request.asker_id, call.at)
+        for home in groups.homes(tx, request.asker_id):
+            outbox.post_card(tx, ANSWER, f"{request.key}/{step_id}", home, call.at)
+    return _follow_up(call, now)
+
+
+def _update_request(tx: Session, request: Request, changes: RequestChanges) -> Request:
+    """Save changes to a request and return a new view of it. The given view keeps its values."""
+    tx.get_one(RequestRow, request.id).sqlmodel_update(dict(changes))
+    return request.model_copy(update=changes)
+
+
+def _enter(call: Call[Session], side: Side, by: int, kind: str, facts: Mapping[str, Canonical]) -> None:
+    """In the record of one group. Only the group `by` learns who did it."""
+    if not side.is_closed:
+        others: dict[str, Canonical] = {} if side.group_id == by else {audit.BY_OTHER_GROUP: "yes"}
+        audit.note(call, kind, side, {**facts, **others}, by=None if others else audit.CALLER)
+        pinned_card.refresh(call.tx, side.group_id)
+
+
+def _persons(tx: Session, request: Request, group_id: int) -> list[int]:
+    """Who looks after it in one group."""
+    taker = (
+        notifications.persons_of(tx, group_id, [request.taken_by]) if request.holder_id == group_id else []
+    )
+    return [*{seat.person_id for seat in memberships.facilitators(tx, group_id)}.union(taker)]
+
+
+def _tell(call: Call[Session], request: Request, side: Side) -> None:
+    delivery_log.wake_all(call.tx, _persons(call.tx, request, side.group_id), call.at)
+
+
+def _follow_up(call: Call[Session], request: Request) -> Request:
+    tx = call.tx
+    if request.is_offer:
+        outbox.refresh_cards(tx, OFFER, request.key)
+    outbox.cancel_timers(tx, "request follow", request.key)
+    if request.state == Status.OFFERED:
+        outbox.add_timer(tx, "request follow", request.key, max(request.due_at, call.at))
+    elif request.owes_answer:
+        outbox.add_timer(tx, "request follow", request.key, next_reminder(request.due_at, call.at))
+    return liaisons.by_key(tx, request.group_id, request.key) or request
+
+
+def remind(call: Call[Session], request: Request) -> None:
+    """It is due soon, or late. The group that has it hears so, and the one that asks once it is late."""
+    sides = [side for side in liaisons.sides(call.tx, request.id) if not side.left_at]
+    for side in sides:
+        if not side.is_closed and (side.group_id == request.holder_id or request.is_late(call.at)):
+            pinned_card.refresh(call.tx, side.group_id)
+            for person_id in _persons(call.tx, request, side.group_id):
+                delivery_log.wake(call.tx, person_id, call.at)
+    _follow_up(call, request)
+
+
+# Undo
+
+
+def snapshot(tx: Session, request: Request) -> dict[str, Any]:
+    """What `restore` needs, taken before a step."""
+    sides = [side.model_dump(include=set(SideBase.model_fields)) for side in liaisons.sides(tx, request.id)]
+    return {
+        "key": request.key,
+        "values": request.model_dump(include=set(RequestChanges.__optional_keys__)),
+        "sides": sides,
+    }
+
+
+def undo_button(
+    call: Call[Session], command: type[Command], request: Request, before: Mapping[str, Any]
+) -> tuple[Button, ...]:
+    """For the step that was just taken."""
+    return undo_step(call, command, step=liaisons.steps(call.tx, request.id)[-1].id, **before)
+
+
+def restore(call: Call[Session], before: Mapping[str, Any]) -> Request:
+    """Takes the last step back. Raises Refusal if another one has followed it."""
+    tx, request = call.tx, liaisons.by_key(call.tx, call.group.id, before["key"])
+    if request is None or liaisons.steps(tx, request.id)[-1].id != before["step"]:
+        raise changed_since()
+    earlier = {each["group_id"]: SideRow.model_validate(each) for each in before["sides"]}
+    for side in liaisons.sides(tx, request.id):
+        if side.left_at in (0, before["step"]):
+            _enter(call, side, call.group.id, UNDONE, {})
+        if side.group_id in earlier:
+            tx.merge(earlier[side.group_id])
+        else:
+            tx.delete(tx.get_one(SideRow, (request.id, side.group_id)))
+    tx.delete(tx.get_one(Step, before["step"]))
+    outbox.refresh_cards(tx, ANSWER, f"{request.key}/{before['step']}")
+    values = before["values"]
+    changes = RequestChanges(
+        state=Status(values["state"]),
+        holder_id=values["holder_id"],
+        taken_by=values["taken_by"],
+        due_at=datetime.fromisoformat(values["due_at"]),
+    )
+    return _follow_up(call, _update_request(tx, request, changes))

@@ -1,0 +1,416 @@
+"""The commands about meetings, as people type them."""
+
+from dataclasses import field, replace
+from enum import StrEnum
+from typing import Annotated, ClassVar, Final
+
+from bot.dates import Purpose
+from bot.framework.commands import (
+    Begin,
+    Choice,
+    Command,
+    Flag,
+    Length,
+    Line,
+    Lines,
+    Menu,
+    Moment,
+    Named,
+    Person,
+    Record,
+    Right,
+    Scope,
+    Syntax,
+    Whole,
+)
+from bot.i18n import Text
+from bot.parse.schedule import Schedule
+from storage.meetings.meetings import Meeting
+
+SHORTEST, USUAL, LONGEST = 5, 60, 24 * 60
+"""Minutes that a meeting lasts."""
+NAME, TOPIC, NOTES = 80, 200, 16_000
+"""Characters of somebody's name, of a topic, and of a page of notes."""
+END: Final = "end"
+"""In place of a topic: the meeting is over."""
+
+
+class Answer(StrEnum):
+    CAN = "can"
+    CANNOT = "cannot"
+    HERE = "here"
+
+
+class Part(StrEnum):
+    """What can be read of a meeting that is over."""
+
+    MINUTES = "minutes"
+    TEXT = "text"
+
+
+_which = Record("meeting", about=Text("which meeting, such as M-1"), label=Text("Meeting"))
+_about = Line(about=Text("what it is about"), label=Text("What about?"), most=100)
+_link = Line(
+    about=Text("the link to the call, or the room"),
+    label=Text("Link to the call, or the room"),
+    syntax=Syntax.LINK,
+)
+_why = Line(about=Text("why"), label=Text("Why?"))
+_topic = Line(bare=True, about=Text("its number or name"), label=Text("Topic"), most=TOPIC)
+_minutes = Length(about=Text("how many minutes it may take"), label=Text("Minutes", context="time"), most=600)
+_lasts = Length(
+    about=Text("how long it lasts, usually 60 minutes"), label=Text("How long?"), least=SHORTEST, most=LONGEST
+)
+_when = Moment(
+    about=Text("such as thursday 14:00, or every thursday 14:00"),
+    label=Text("When?"),
+    hint=Text("Such as thursday 14:00, or every thursday 14:00."),
+    purpose=Purpose.START,
+    lasts=_lasts,
+)
+_times = replace(
+    _when, hint=Text("Such as thursday 14:00. Several times, one per line: members choose."), several=True
+)
+NEW_TIME = replace(_when, moves="starts_at")
+
+
+class Plan(Command):
+    path = "meeting open"
+    short = "meet"
+    also = ("meeting plan",)
+    title, submit = Text("New meeting"), Text("Plan meeting")
+    begins = (Begin(Text("Meeting"), Text("At one time, or at the best of several."), order=3),)
+    about = Text("Plan a meeting, or see the next one")
+    right = Right.FACILITATOR
+    form = ("when", "about", "link")
+    example = Text("/meet thursday 14:00")
+
+    when: Annotated[tuple[Schedule, ...], _times]
+    about_: Annotated[str, _about] = ""
+    link: Annotated[str, _link] = ""
+    lasts: Annotated[int, _lasts] = USUAL
+
+
+class OfMeeting(Command):
+    """What is done with one meeting."""
+
+    right = Right.SEATED
+
+    meeting: Annotated[Meeting, _which]
+
+
+class Show(OfMeeting):
+    path = "meeting show"
+    also = ("start meeting", "begin meeting")  # It begins by itself.
+    about = Text("Show the agenda of a meeting, or its minutes")
+    right = Right.ANYONE
+    reads = True
+    pages = ("M-",)
+    example = "/meeting show M-1"
+
+    part: Annotated[Part | None, Choice(about=Text("minutes, or text: the same to be copied"), of=Part)] = (
+        None
+    )
+
+
+class Latest(Command):
+    path = "meeting latest"
+    also = ("minutes",)
+    about = Text("Show the latest minutes")
+    right = Right.ANYONE
+    reads = True
+    example = "/minutes"
+
+
+class List(Command):
+    path = "meeting list"
+    also = ("meetings",)
+    title = Text("Meetings")
+    about = Text("Show all meetings")
+    right = Right.ANYONE
+    reads = True
+    window = True
+    pages = ("meetings",)
+    menu = Menu.PAGES
+    example = "/meeting list"
+
+    page: Annotated[int, Whole(about=Text("page of a long list"), least=1, most=1000)] = 1
+
+
+class Edit(OfMeeting):
+    path = "meeting edit"
+    title, submit = Text("Edit meeting"), Text("Save")
+    about = Text("Change when a meeting is, or what it is about")
+    form: ClassVar[tuple[str, ...]] = ("when", "about", "link", "lasts")
+    example = Text("/meeting edit M-1 friday 15:00")
+
+    when: Annotated[Schedule | None, NEW_TIME] = None
+    about_: Annotated[str, _about] = ""
+    link: Annotated[str, _link] = ""
+    lasts: Annotated[int, _lasts] = 0
+    reason: Annotated[str, _why] = ""
+
+
+class Move(Edit):
+    """Here "2 hours" says how much later, and not how long."""
+
+    path = "meeting move"
+    also = (
+        "meeting postpone",
+        "meeting reschedule",
+    )
+    title, submit = Text("Move meeting"), Text("Save")
+    about = Text("Move a meeting to another time")
+    form = ("when", "reason")
+    example = Text("/meeting move M-1 friday 15:00")
+
+    when: Annotated[Schedule, NEW_TIME] = field()
+
+
+class Cancel(OfMeeting):
+    path = "meeting cancel"
+    ends = True
+    title, submit = Text("Cancel meeting"), Text("Cancel meeting")
+    about = Text("Cancel a meeting")
+    form = ("reason", "series")
+    example = Text('/meeting cancel M-1 "Too few can come"')
+
+    reason: Annotated[str, _why] = ""
+    series: Annotated[
+        bool,
+        Flag(
+            about=Text("also all that would follow?"), label=Text("Options"), tick=Text("Also all later ones")
+        ),
+    ] = False
+    sure: Annotated[bool, Flag(about=Text("yes: do it without asking first"), needs_name=True)] = False
+
+
+class AddTopic(OfMeeting):
+    path = "meeting topic"
+    title, submit = Text("Add topic"), Text("Add topic")
+    about = Text("Add a topic to the agenda")
+    form = ("text", "minutes")
+    example = Text('/meeting topic M-1 "The budget"')
+
+    text: Annotated[str, Line(about=Text("what to talk about"), label=Text("Topic"), most=TOPIC)]
+    minutes: Annotated[int, _minutes] = 0
+
+
+class EditTopic(OfMeeting):
+    path = "meeting retopic"
+    title, submit = Text("Edit topic"), Text("Save")
+    about = Text("Change a topic, or its place on the agenda")
+    form = ("topic", "text", "minutes", "place")
+    example = "/meeting retopic M-1 2 place:1"
+
+    meeting: Annotated[Meeting, _which]
+    topic: Annotated[str, _topic]
+    text: Annotated[str, Line(about=Text("what to talk about"), label=Text("New name"), most=TOPIC)] = ""
+    minutes: Annotated[int, _minutes] = 0
+    place: Annotated[
+        int, Whole(about=Text("its new number"), label=Text("Place on the agenda"), most=100)
+    ] = 0
+
+
+class RemoveTopic(OfMeeting):
+    path = "meeting untopic"
+    ends = True
+    title, submit = Text("Remove topic"), Text("Remove topic")
+    about = Text("Take a topic off the agenda")
+    form = ("topic", "reason")
+    example = Text('/meeting untopic M-1 "The budget"')
+
+    topic: Annotated[str, _topic]
+    reason: Annotated[str, _why] = ""
+
+
+class Agenda(Command):
+    path = "meeting agenda"
+    also = ("agenda", "meeting topics")
+    about = Text("Show the agenda of the next meeting")
+    right = Right.ANYONE
+    reads = True
+    example = "/agenda"
+
+    meeting: Annotated[Meeting | None, _which] = None
+    text: Annotated[str, Line(about=Text("what to talk about"), most=TOPIC)] = ""
+
+
+class Come(OfMeeting):
+    path = "meeting come"
+    about = Text("Say whether you can come, or that you are there")
+    form = ("who",)
+    example = "/meeting come M-1 can"
+
+    answer: Annotated[
+        Answer,
+        Choice(
+            about=Text("can, cannot or here"),
+            label=Text("Can you come?"),
+            of=Answer,
+            labels=(
+                (Answer.CAN, Text("I can come")),
+                (Answer.CANNOT, Text("I cannot")),
+                (Answer.HERE, Text("I am here")),
+            ),
+            also=(
+                (
+                    Answer.CAN,
+                    (
+                        "yes, coming, i can, i am coming, i will come, i will be there, can come, i can make it,"
+                        " yes i can, yes i will, yes i will come, yes i will be there, i will attend, i will join,"
+                        " count me in, i am in, accept, attend, attending, join, 👍, +1"
+                    ),
+                ),
+                (
+                    Answer.CANNOT,
+                    (
+                        "no, not, not coming, cannot come, i cannot come, cannot make it, i cannot make it,"
+                        " cannot attend, i cannot attend, i will not come, apologies, regrets, not here, not there,"
+                        " i was not there, will not make it, cannot join, count me out, decline, excuse me, absent"
+                    ),
+                ),
+                (Answer.HERE, "there, i was there, was there, present, present+"),
+            ),
+        ),
+    ]
+    who: Annotated[
+        tuple[Named, ...], Person(about=Text("who was there, if it is not you"), guests=True, several=True)
+    ] = ()
+
+
+class WhileRunning(Command):
+    """What is done with the meeting that runs. Only where two do, people have to say which."""
+
+    right = Right.FACILITATOR
+
+    meeting: Annotated[
+        Meeting | None,
+        Record("meeting", about=Text("which meeting, if several run"), label=Text("Meeting")),
+    ] = None
+
+
+class Take(WhileRunning):
+    path = "meeting take"
+    also = (
+        "meeting end topic:end",
+        "next topic",
+    )
+    title, submit = Text("Next topic"), Text("Next topic")
+    about = Text("Go on to a topic, or end the meeting")
+    form = ("topic",)
+    example = "/meeting take 2"
+
+    topic: Annotated[
+        str, Line(about=Text("its number or name, or end"), label=Text("Topic"), most=TOPIC, bare=True)
+    ] = ""
+    after: Annotated[int, Whole(about=Text("the topic that ran"), hidden=True)] = 0
+    anyway: Annotated[bool, Flag(about=Text("also if somebody waits to speak?"), hidden=True)] = False
+
+
+class Speak(WhileRunning):
+    path = "meeting speak"
+    also = ("raise hand", "q+", "+q")
+    about = Text("Say that you want to speak, or that you do not any more")
+    right = Right.ANYONE
+    form = ("who",)
+    example = Text('/meeting speak "Mary"')
+
+    who: Annotated[Named | None, Person(about=Text("who wants to, if it is not you"), guests=True)] = None
+
+
+class PointOfOrder(WhileRunning):
+    path = "meeting order"
+    also = ("meeting point of order", "point of order")
+    about = Text("Raise a point of order: it goes first")
+    right = Right.ANYONE
+    form = ("text",)
+    example = "/meeting order"
+
+    text: Annotated[str, Line(about=Text("what it is about"), label=Text("What about?"), most=TOPIC)] = ""
+
+
+class Next(WhileRunning):
+    path = "meeting next"
+    also = ("next speaker",)
+    title, submit = Text("Next speaker"), Text("Next speaker")
+    about = Text("Let the next speaker begin, or somebody else")
+    form = ("who",)
+    example = "/meeting next @maya"
+
+    who: Annotated[Named | None, Person(about=Text("who speaks, if it is not the next one"), guests=True)] = (
+        None
+    )
+    after: Annotated[int, Whole(about=Text("how many had spoken"), hidden=True)] = -1
+
+
+class Decide(WhileRunning):
+    path = "meeting decide"
+    title, submit = Text("Decide"), Text("Post call")
+    about = Text("Ask all members about what you agreed on")
+    example = Text('/meeting decide "We meet in June"')
+
+    text: Annotated[
+        str,
+        Line(
+            about=Text("what you agreed on"),
+            label=Text("What did you agree on?"),
+            hint=Text("Who is absent can object."),
+        ),
+    ]
+    again: Annotated[bool, Flag(about=Text("post it though it is open already"), hidden=True)] = False
+
+
+class Note(OfMeeting):
+    path = "meeting note"
+    title, submit = Text("Add note"), Text("Add note")
+    about = Text("Write something into the minutes")
+    form = ("text",)
+    example = Text('/meeting note M-1 "Ana showed the draft"')
+
+    text: Annotated[
+        str,
+        Lines(about=Text("what was said"), label=Text("What was said?"), most=NOTES),
+    ]
+    topic: Annotated[int, Whole(about=Text("the number of its topic"), most=1000)] = 0
+    replaces: Annotated[int, Whole(about=Text("the number of the note"), hidden=True)] = 0
+
+
+class Strike(OfMeeting):
+    path = "meeting strike"
+    also = ("minutes strike", "strike note")
+    title, submit = Text("Strike note"), Text("Strike note")
+    about = Text("Strike a note from the minutes")
+    form = ("note", "reason")
+    example = Text('/meeting strike M-1 2 "This was not said"')
+
+    meeting: Annotated[Meeting, _which]
+    note: Annotated[int, Whole(about=Text("the number of the note"), label=Text("Which note?"), least=1)]
+    reason: Annotated[
+        str, Line(about=Text("why"), label=Text("Why?"), hint=Text("The minutes show your name and reason."))
+    ] = ""
+    back: Annotated[bool, Flag(about=Text("put it back?"), hidden=True)] = False
+
+
+class Keep(OfMeeting):
+    path = "meeting keep"
+    about = Text("Say that a meeting without topics takes place")
+    example = "/meeting keep M-1"
+
+
+class Remind(Command):
+    path = "meeting remind"
+    about = Text("Members read of a meeting, and the channel has its link")
+    right = Right.CLOCK
+    scope = Scope.NONE
+
+    meeting: Annotated[Meeting, _which]
+
+
+class Proceed(Command):
+    path = "meeting proceed"
+    about = Text("A meeting is announced, begins, ends, or has its minutes approved")
+    right = Right.CLOCK
+    scope = Scope.NONE
+
+    meeting: Annotated[Meeting, _which]

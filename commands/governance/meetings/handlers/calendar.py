@@ -1,0 +1,57 @@
+"""Meetings as calendars have them, and the events of a server."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from datetime import datetime
+
+from bot.addresses import ChannelRef
+from bot.framework.feature import Call, MessageContext
+from bot.models.calendar_event import CalendarEntry
+from bot.models.interactions import View
+from commands.governance.meetings.handlers.agenda import points
+from commands.governance.meetings.views import cards
+from storage.engine import outbox
+from storage.groups import groups
+from storage.meetings import meetings
+from storage.meetings.meetings import Meeting, MeetingStatus
+from storage.members import people
+from storage.session import Session
+
+
+def entry_of(meeting: Meeting, group: str) -> CalendarEntry:
+    return CalendarEntry(
+        uid=meeting.key,
+        sequence=meeting.sequence,
+        title=cards.title(meeting, group),
+        starts=meeting.starts_at,
+        ends=meeting.ends_at,
+        changed=meeting.changed_at,
+        began=meeting.planned_at,
+        cancelled=meeting.state == MeetingStatus.CANCELLED,
+        place=meeting.link,
+        busy=True,
+    )
+
+
+def post_event(call: Call[Session], meeting: Meeting) -> None:
+    """One on each server where the group meets."""
+    homes = map(ChannelRef.parse, groups.homes(call.tx, meeting.group_id))
+    servers = {home.space: home.events for home in homes if home.events is not None}
+    for events in servers.values():
+        outbox.post_card(call.tx, meetings.EVENT, meeting.key, str(events), call.at)
+
+
+def event(context: MessageContext[Session]) -> View | None:
+    """None, and so deleted, once it is over or cancelled."""
+    tx, meeting = context.tx, meetings.find_anywhere(context.tx, context.subject)
+    if meeting is None or meeting.state not in (MeetingStatus.PLANNED, MeetingStatus.RUNNING):
+        return None
+    group = people.group_of(tx, meeting.group_id)
+    topics = [each.words for each in points(context.registry, tx, group, meeting, context.at)]
+    return View(cards.event(meeting, topics), group.reader, dates=(entry_of(meeting, group.name),))
+
+
+def dates(tx: Session, group_id: int, since: datetime) -> Iterable[CalendarEntry]:
+    name = people.group_of(tx, group_id).name
+    return (entry_of(meeting, name) for meeting in meetings.dated(tx, group_id, since))

@@ -1,0 +1,125 @@
+"""The meeting that runs: which one it is, at which topic, who speaks, and who may lead it."""
+
+from __future__ import annotations
+
+from datetime import datetime, timedelta
+from typing import Final
+
+from bot.blocks import Block, button
+from bot.errors import Refusal
+from bot.framework.feature import Call
+from bot.i18n import Text, listing
+from bot.models.members import Group, Role
+from bot.models.notifications import MAILED
+from bot.rendering.phrases import who
+from commands.governance.meetings.handlers import agenda
+from commands.governance.meetings.handlers.minutes import OVER, turn_of
+from commands.governance.meetings.rules.speaking_order import floor_of
+from commands.governance.meetings.rules.timing import GRACE
+from commands.governance.meetings.views import minutes_text
+from commands.governance.meetings.views.in_session import Running
+from storage import audit
+from storage.groups import groups
+from storage.meetings import agenda_items, meetings, speakers
+from storage.meetings.meetings import Meeting, MeetingStatus
+from storage.members import memberships
+from storage.rotation.turns import Holder, HolderState
+from storage.session import Session
+
+LATE: Final = timedelta(minutes=5)
+"""If the facilitator has not come by then, the backup can lead the meeting."""
+
+
+def must_run(call: Call[Session], meeting: Meeting) -> None:
+    if meeting.state == MeetingStatus.PLANNED:
+        raise Refusal(Text("This meeting has not begun."))
+    if meeting.state != MeetingStatus.RUNNING:
+        raise _is_over(call, meeting)
+
+
+def _is_over(call: Call[Session], meeting: Meeting) -> Refusal:
+    """Such as for the second of two facilitators who end it."""
+    if meeting.state == MeetingStatus.CANCELLED:
+        return Refusal(Text("This meeting was cancelled."))
+    entry = audit.latest_of_kind(call.tx, meeting.group_id, meeting.short, OVER)
+    seat = memberships.last_of(call.tx, meeting.group_id, entry.by) if entry and entry.by else None
+    text = Text("This meeting is over.")
+    if seat is not None and seat.person_id != call.person.id:
+        text = Text("This meeting is over. {name} ended it.", name=who(seat.name))
+    return Refusal(text, buttons=(minutes_text.read(meeting),))
+
+
+def the_running(call: Call[Session], named: Meeting | None) -> Meeting:
+    """The one that was `named`, or the only one that runs. Raises Refusal."""
+    if named is not None:
+        must_run(call, named)
+        return named
+    run = meetings.running(call.tx, call.group.id)
+    if not run:
+        for last in meetings.ended(call.tx, call.group.id, 1, since=call.begins):
+            if last.ended_at is not None and call.at - last.ended_at < GRACE:
+                raise _is_over(call, last)
+        raise Refusal(
+            Text("No meeting runs now."), buttons=(button(Text("Meetings"), "meeting list", call.group.id),)
+        )
+    if len(run) > 1:
+        raise Refusal(
+            Text("Several meetings run. Name one: {ids}.", ids=listing(*(each.short for each in run)))
+        )
+    return run[0]
+
+
+def read_running(tx: Session, group: Group, meeting: Meeting) -> Running:
+    """As it is now."""
+    known = agenda_items.of_meeting(tx, meeting.id)
+    topic = agenda.running(known)
+    assert topic is not None, "the first one is taken at the beginning"
+    order = groups.get_row(tx, group.id).speakers
+    return Running(
+        meeting=meeting,
+        group=group.name,
+        topics=known,
+        topic=topic,
+        here=sum(each.here_at is not None for each in meetings.presence(tx, meeting.id)),
+        floor=floor_of(speakers.of_meeting(tx, meeting.id), order, topic.place),
+    )
+
+
+def chair(call: Call[Session], meeting: Meeting) -> tuple[Block, ...]:
+    """What who leads it reads after each press."""
+    on_web = call.is_page or call.request.where.platform == MAILED
+    return read_running(call.tx, call.group, meeting).chair(on_web=on_web)
+
+
+# Who leads it
+
+
+def leads(call: Call[Session], meeting: Meeting) -> bool:
+    """Facilitators; and the backup, while the one who has the turn is away."""
+    seat = call.seat_or_none
+    return seat is not None and (
+        seat.acts_as.rank >= Role.FACILITATOR.rank or stands_in(call.tx, meeting, seat.number, call.at)
+    )
+
+
+def stands_in(tx: Session, meeting: Meeting, number: int, at: datetime) -> bool:
+    """Whether this participant is the backup, and who has the turn said that they are away, or has not come."""
+    turn = turn_of(tx, meeting)
+    return (
+        turn is not None
+        and turn.deputy == number
+        and all(_is_away(tx, meeting, each, at) for each in turn.holders)
+    )
+
+
+def _is_away(tx: Session, meeting: Meeting, holder: Holder, at: datetime) -> bool:
+    seat = memberships.by_number(tx, meeting.group_id, holder.participant)
+    if (
+        holder.state == HolderState.AWAY
+        or seat is None
+        or seat.id in memberships.away_now(tx, meeting.group_id, at)
+    ):
+        return True
+    here = {each.participant for each in meetings.presence(tx, meeting.id) if each.here_at}
+    began_at = meeting.began_at or at
+    return holder.participant not in here and at - began_at >= LATE

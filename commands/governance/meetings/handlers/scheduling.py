@@ -1,0 +1,349 @@
+"""Plans meetings, changes and cancels them. After each of a series, the next one is planned."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
+from datetime import datetime
+from typing import Any, Final
+
+from bot.blocks import Button, Paragraph
+from bot.dates.timezones import rules_of
+from bot.errors import Refusal, WindowNeeded, malformed, must_differ, not_allowed
+from bot.framework.buttons import too_late
+from bot.framework.commands import Command
+from bot.framework.feature import Call, ChannelAdded, Ending, PollEnded
+from bot.framework.signature import INEXACT
+from bot.framework.undo import changed_since, undo_step
+from bot.i18n import Code, Text
+from bot.models import audit_chain
+from bot.models.audit_chain import Canonical
+from bot.models.interactions import Form, Reply
+from bot.models.members import Role
+from bot.rendering.delivery_log import render_no_email
+from commands.governance.meetings.commands import USUAL, Answer, Cancel, Edit, Plan, Proceed
+from commands.governance.meetings.handlers.calendar import post_event
+from commands.governance.meetings.handlers.time_poll import (
+    WHICH_HOUR,
+    ask_members,
+    check_link,
+    must_have_hour,
+    times_to_choose,
+    title_of,
+)
+from commands.governance.meetings.handlers.web_pages import with_clock
+from commands.governance.meetings.jobs import set_reminders, tell_change, tell_channel
+from commands.governance.meetings.rules.timing import AHEAD, next_step, next_time
+from commands.governance.meetings.views import cards
+from commands.polls.api import opening
+from storage import audit
+from storage.account import change_notices, notifications
+from storage.db.short_ids import next_number
+from storage.engine import outbox
+from storage.groups import groups
+from storage.meetings import meetings
+from storage.meetings.meetings import Meeting, MeetingSnapshot, MeetingStatus
+from storage.members import people
+from storage.session import Session
+
+MOST: Final = 20
+"""Meetings that are planned at the same time."""
+NOT_YOURS: Final = Text("Only who planned this meeting or a facilitator can change it.")
+_NOT_AHEAD: Final = {
+    MeetingStatus.RUNNING: Text("This meeting has begun."),
+    MeetingStatus.ENDED: Text("This meeting is over."),
+    MeetingStatus.CANCELLED: Text("This meeting was cancelled."),
+}
+
+
+def plan(call: Call[Session], command: Plan) -> Reply:
+    tx, group = call.tx, call.group
+    check_link(command.link)
+    command = replace(command, lasts=max(each.minutes or 0 for each in command.when) or command.lasts)
+    if len(command.when) > 1 and len(times := times_to_choose(call, command.when)) > 1:
+        return ask_members(call, command, times)
+    schedule = command.when[-1]  # `14:00 UTC / 9am EST` is one time.
+    must_have_hour(call, schedule)
+    ahead = meetings.ahead(tx, group.id, MOST)
+    if len(ahead) >= MOST:
+        raise Refusal(Text("{n} meetings are planned. Cancel one first.", n=MOST))
+    if any((each.starts_at, each.about) == (schedule.due, command.about_) for each in ahead):
+        raise malformed("when", Text("This meeting is planned already."))
+    meeting = _add(
+        call,
+        group.id,
+        starts_at=schedule.due,
+        about=command.about_,
+        link=command.link,
+        lasts=command.lasts,
+        rhythm=schedule.rhythm.rule if schedule.rhythm else "",
+        anchor=schedule.due,
+        opened_by=call.seat.number,
+    )
+    unreached = notifications.list_unreachable_names(call.tx, group.id, bool(groups.homes(call.tx, group.id)))
+    planned = cards.planned(meeting, group.name, _at_the_same_time(ahead, meeting))
+    return Reply((*planned, *render_no_email(unreached)))
+
+
+def _at_the_same_time(ahead: Sequence[Meeting], meeting: Meeting) -> Meeting | None:
+    """Another meeting that nobody can come to who is at this one."""
+    others = (each for each in ahead if each.id != meeting.id)
+    return next(
+        (each for each in others if each.starts_at < meeting.ends_at and meeting.starts_at < each.ends_at),
+        None,
+    )
+
+
+def poll_ended(call: Call[Session], event: PollEnded) -> None:
+    """A poll found the time of a meeting: it is planned at once, and who ticked that time can come."""
+    found = opening.found_time(call.tx, event.key) if event.ending is not Ending.WITHDRAWN else None
+    if found is None or found.at <= call.at:
+        return
+    if found.is_day:
+        for home in groups.homes(call.tx, event.group_id):
+            outbox.post(call.tx, WHICH_HOUR, f"{event.group_id}/{event.key}", home, call.at)
+        return
+    search = meetings.time_search(call.tx, event.key)
+    meeting = _add(
+        call,
+        event.group_id,
+        starts_at=found.at,
+        about=search.about if search else title_of(found.question),
+        link=search.link if search else "",
+        lasts=search.lasts if search else USUAL,
+        rhythm="",
+        anchor=found.at,
+        opened_by=found.opener,
+    )
+    for participant in found.people:
+        meetings.answer(call.tx, meeting, participant, Answer.CAN, None)
+
+
+def _add(
+    call: Call[Session],
+    group_id: int,
+    *,
+    starts_at: datetime,
+    about: str,
+    link: str,
+    lasts: int,
+    rhythm: str,
+    anchor: datetime,
+    opened_by: int,
+) -> Meeting:
+    meeting = Meeting(
+        key=call.key(),
+        group_id=group_id,
+        number=next_number(call.tx, group_id, "meeting"),
+        about=about,
+        link=link,
+        starts_at=starts_at,
+        lasts=lasts,
+        rhythm=rhythm,
+        anchor=anchor,
+        opened_by=opened_by,
+        planned_at=call.at,
+        changed_at=call.at,
+    )
+    call.tx.save(meeting)
+    audit.note(call, "meeting.planned", meeting, _facts(meeting))
+    post_event(call, meeting)
+    return post_when_near(call, meeting)
+
+
+def _facts(meeting: Meeting) -> dict[str, Canonical]:
+    return {"starts": audit_chain.stamp(meeting.starts_at), "minutes": meeting.lasts, "about": meeting.about}
+
+
+def post_when_near(call: Call[Session], meeting: Meeting) -> Meeting:
+    """The channel has its agenda a week before, or at once. Sets the timer for what comes next."""
+    if not meeting.is_posted and meeting.starts_at - AHEAD <= call.at:
+        for home in groups.homes(call.tx, meeting.group_id):
+            outbox.post_card(call.tx, meetings.CARD, meeting.key, home, call.at)
+        meeting.is_posted = True
+        meetings.mark_changed(call.tx, meeting, call.at)
+    return set_timer(call, meeting)
+
+
+def set_timer(call: Call[Session], meeting: Meeting) -> Meeting:
+    set_reminders(call, meeting)
+    outbox.cancel_timers(call.tx, Proceed.path, meeting.key)
+    if (at := next_step(meeting)) is not None:
+        outbox.add_timer(call.tx, Proceed.path, meeting.key, at)
+    return meeting
+
+
+def plan_next(call: Call[Session], meeting: Meeting) -> Meeting | None:
+    """The next one of its series."""
+    zone = people.group_of(call.tx, meeting.group_id).zone
+    starts_at = next_time(meeting, zone, call.at)
+    if starts_at is None:
+        return None
+    for known in meetings.ahead(call.tx, meeting.group_id, MOST):
+        if (known.starts_at, known.about) == (starts_at, meeting.about):
+            return known  # The meeting before it went on after its end.
+    same = meeting.model_dump(include={"about", "link", "lasts", "rhythm", "anchor", "opened_by"})
+    return _add(call, meeting.group_id, starts_at=starts_at, **same)
+
+
+# Changes
+
+
+def may_change(call: Call[Session], meeting: Meeting) -> None:
+    """Who planned it, and facilitators, until it begins."""
+    if not changes(call, meeting):
+        raise not_allowed(NOT_YOURS)
+    if meeting.state in _NOT_AHEAD:
+        raise Refusal(_NOT_AHEAD[meeting.state])
+
+
+def may_edit(call: Call[Session], meeting: Meeting) -> None:
+    """While it runs, it can still get another link, title or length."""
+    if meeting.state != MeetingStatus.RUNNING or not changes(call, meeting):
+        may_change(call, meeting)
+
+
+def changes(call: Call[Session], meeting: Meeting) -> bool:
+    seat = call.seat_or_none
+    return seat is not None and (
+        seat.number == meeting.opened_by or seat.acts_as.rank >= Role.FACILITATOR.rank
+    )
+
+
+def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
+    """Shows what the meeting is like now."""
+    meeting: Meeting | None = known.get("meeting")
+    if meeting is None:
+        return form
+    starts = meeting.starts_at.astimezone(rules_of(call.reader.zone))
+    now = {"when": f"{starts:%Y-%m-%d %H:%M}", "about": meeting.about, "link": meeting.link}
+    return with_clock(call, form.filled({**now, "lasts": str(meeting.lasts)}))
+
+
+def edit(call: Call[Session], command: Edit) -> Reply:
+    meeting = command.meeting
+    may_edit(call, meeting)
+    check_link(command.link)
+    before, after = MeetingSnapshot.model_validate(meeting), MeetingSnapshot.model_validate(meeting)
+    after.about = command.about_ or meeting.about
+    after.link = command.link or meeting.link
+    after.lasts = command.lasts or meeting.lasts
+    asked, answers = 0, meetings.answers(call.tx, meeting.id)
+    if schedule := command.when:
+        must_have_hour(call, schedule)
+        after.starts_at, after.lasts = schedule.due, schedule.minutes or after.lasts
+        if meeting.state == MeetingStatus.RUNNING and schedule.due != meeting.starts_at:
+            text = Text(
+                "This meeting has begun, so it cannot be moved. You can end it, and plan another one."
+            )
+            raise Refusal(text, buttons=(cards.details(meeting), cards.plan_again(meeting)))
+        if schedule.due != meeting.starts_at:
+            asked = tell_change(call, meeting, schedule.due)
+        if schedule.rhythm is not None:
+            after.rhythm, after.anchor = schedule.rhythm.rule, schedule.due
+    elif not (command.about_ or command.link or command.lasts):
+        raise malformed(
+            "when", Text("Say what changes, such as {example}.", example=Code(Text("friday 15:00")))
+        )
+    must_differ(before, after)
+    meeting.sqlmodel_update(after)
+    meetings.mark_changed(call.tx, meeting, call.at)
+    audit.note(call, "meeting.edited", meeting, _facts(meeting), reason=command.reason)
+    post_when_near(call, meeting)
+    beside = _at_the_same_time(meetings.ahead(call.tx, call.group.id, MOST), meeting)
+    undo = _undo(call, Edit, before, meeting, answers if meeting.starts_at != before.starts_at else None)
+    return Reply(cards.edited(before, meeting, call.group.name, command.reason, asked, beside, undo))
+
+
+def _undo(
+    call: Call[Session],
+    command: type[Command],
+    before: MeetingSnapshot,
+    now: Meeting,
+    answers: Sequence[tuple[int, str]] | None,
+    following: Meeting | None = None,
+) -> tuple[Button, ...]:
+    """`answers`: who could come, if they are asked again. `following` was planned in its place."""
+    changed = {"meeting": now.key, "now": MeetingSnapshot.model_validate(now).model_dump(), "at": call.at}
+    is_new = following is not None and following.planned_at == call.at
+    return undo_step(
+        call,
+        command,
+        **changed,
+        fields=before.model_dump(),
+        answers=answers,
+        following=following.key if following and is_new else "",
+    )
+
+
+def restore(call: Call[Session], before: Mapping[str, Any]) -> Reply:
+    """**Undo**: it is as it was before it was edited or cancelled, and all answers hold again."""
+    tx, meeting = call.tx, meetings.find_anywhere(call.tx, before["meeting"])
+    assert meeting is not None, "a meeting is never deleted"
+    was, left = (MeetingSnapshot.model_validate(before[each]) for each in ("fields", "now"))
+    if left != MeetingSnapshot.model_validate(meeting):
+        raise changed_since()
+    if was.state == MeetingStatus.PLANNED and was.starts_at <= call.at:
+        raise too_late(Text("It would have begun by now."), cards.plan_again(meeting, was))
+    others = (each for each in meetings.ahead(tx, meeting.group_id, MOST) if each.id != meeting.id)
+    if any((each.starts_at, each.about) == (was.starts_at, was.about) for each in others):
+        raise too_late(Text("This meeting is planned already."))
+    if (
+        following := meetings.find_anywhere(tx, before["following"])
+    ) and following.state == MeetingStatus.PLANNED:
+        audit.note(call, "meeting.cancelled", following)
+        following.state, following.is_posted = MeetingStatus.CANCELLED, False
+        meetings.mark_changed(tx, following, call.at)
+        set_timer(call, following)
+    meeting.sqlmodel_update(was)
+    meetings.mark_changed(tx, meeting, call.at)
+    seq = audit.note(call, "meeting.as-before", meeting, _facts(meeting))
+    if before["answers"] is not None:
+        since = datetime.fromisoformat(before["at"])
+        answered = (number for number, answer in meetings.answers(call.tx, meeting.id) if answer)
+        heard = (
+            *notifications.told_since(tx, meeting.group_id, meeting.key, since),
+            *notifications.persons_of(tx, meeting.group_id, answered),
+        )
+        change_notices.tell(call, seq, meeting.about or meeting.short, heard)
+        meetings.forget_presence(tx, meeting.id)
+        for number, answer in before["answers"]:
+            meetings.answer(tx, meeting, number, answer, None)
+        tell_channel(call, meeting)
+    return Reply((Paragraph(cards.meets(post_when_near(call, meeting), call.group.name)),))
+
+
+def cancel_window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
+    """Only one of a series has later ones."""
+    meeting: Meeting | None = known.get("meeting")
+    if meeting is None:
+        return form
+    fields = tuple(field for field in form.fields if meeting.rhythm or field.name == "reason")
+    return replace(form, fields=fields, question=cards.ask_whether_cancelled(meeting, call.group.name))
+
+
+def cancel(call: Call[Session], command: Cancel) -> Reply:
+    """Its topics wait for the next meeting. After **Undo** the card goes. A typed line without a reason asks first."""
+    may_change(call, command.meeting)
+    if call.is_typed and not (command.reason or command.series or command.sure):
+        raise WindowNeeded(Cancel.path, {INEXACT: "yes"})
+    meeting = command.meeting
+    before, answers = MeetingSnapshot.model_validate(meeting), meetings.answers(call.tx, meeting.id)
+    if call.is_undo:
+        meeting.is_posted = False
+    else:
+        tell_change(call, meeting)
+    meeting.state = MeetingStatus.CANCELLED
+    meetings.mark_changed(call.tx, meeting, call.at)
+    audit.note(call, "meeting.cancelled", meeting, reason=command.reason)
+    set_timer(call, meeting)
+    upcoming = None if command.series else plan_next(call, meeting)
+    undo = _undo(call, Cancel, before, meeting, answers, upcoming)
+    return Reply(cards.cancelled(meeting, call.group.name, upcoming, command.reason, undo))
+
+
+def channel_added(call: Call[Session], event: ChannelAdded) -> None:
+    """A new channel has the agenda, too."""
+    for meeting in meetings.ahead(call.tx, call.group.id, MOST):
+        if meeting.is_posted:
+            outbox.post_card(call.tx, meetings.CARD, meeting.key, event.channel, call.at)

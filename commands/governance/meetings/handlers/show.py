@@ -1,0 +1,223 @@
+"""Shows a meeting: its agenda, what happens now, or its minutes. And finds those that people mean."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from dataclasses import replace
+from datetime import timedelta
+from functools import partial
+
+from bot.blocks import Block, Button, Buttons, Paragraph, Quote
+from bot.engine.auto_join import terms_of
+from bot.errors import Refusal, not_found
+from bot.framework.buttons import next_page
+from bot.framework.feature import Call, MessageContext, Suits
+from bot.framework.summaries import Item, ReportContext
+from bot.i18n import Bold, Code, Text
+from bot.models.interactions import Reply, Suggestion, View
+from bot.models.members import Group
+from bot.parse.tokenizer import number_of
+from bot.rendering.phrases import lines
+from commands.governance.meetings.commands import TOPIC, Latest, List, Part, Show
+from commands.governance.meetings.handlers import agenda, web_pages
+from commands.governance.meetings.handlers.in_session import chair, leads, read_running
+from commands.governance.meetings.handlers.minutes import (
+    facilitators,
+    minutes_for,
+    notes_of,
+    read_minutes,
+    struck_notes,
+)
+from commands.governance.meetings.handlers.notes import to_strike
+from commands.governance.meetings.handlers.scheduling import changes
+from commands.governance.meetings.rules.timing import SOON
+from commands.governance.meetings.views import cards, minutes_text
+from storage.db.normalize import matching
+from storage.meetings import agenda_items, meetings
+from storage.meetings.meetings import Meeting, MeetingStatus
+from storage.members import people
+from storage.session import Session
+
+SUGGESTED, ON_PAGE, LAST_NOTES = 25, 20, 5
+TITLE = Text("Meeting")
+"""Of the window on Slack. Who leads a meeting reads the channel beside it, so they get a message."""
+
+
+def next_one(call: Call[Session]) -> Reply | None:
+    """What `/meet` alone shows: the meeting that runs or comes next."""
+    ahead = meetings.ahead(call.tx, call.group.id, 1) if call.group_or_none and not call.is_outside else []
+    return show(call, Show(meeting=ahead[0])) if ahead else None
+
+
+def latest(call: Call[Session], command: Latest) -> Reply:
+    for meeting in meetings.ended(call.tx, call.group.id, 1, since=call.begins):
+        return show(call, Show(meeting=meeting))
+    raise Refusal(Text("There are no minutes yet. They come when a meeting ends."))
+
+
+def show(call: Call[Session], command: Show) -> Reply:
+    reply = _shown(call, command)
+    is_its_page = call.is_page and command.part is not Part.TEXT
+    return replace(reply, entry=web_pages.entry(call, command.meeting)) if is_its_page else reply
+
+
+def _shown(call: Call[Session], command: Show) -> Reply:
+    tx, meeting, group = call.tx, command.meeting, call.group
+    is_member = call.seat_or_none is not None
+    if meeting.state == MeetingStatus.ENDED:
+        minutes = minutes_for(call, meeting)
+        if command.part is Part.TEXT:
+            return Reply((Quote(minutes.text(), copied=True),), window=TITLE)
+        own: Sequence[Button] = ()
+        if is_member and meeting.approved_at is None:
+            was_there = any(each.participant == call.seat.number for each in minutes.there)
+            own = minutes_text.changes(meeting, was_there=was_there, strikes=bool(to_strike(call, meeting)))
+        if call.is_page:
+            return Reply(web_pages.of_minutes(call, minutes, own))
+        return Reply(minutes.page(is_member=is_member, own=own), window=TITLE)
+    if meeting.state == MeetingStatus.CANCELLED:
+        again = (cards.plan_again(meeting),) if changes(call, meeting) else ()
+        reason = agenda_items.why_changed(tx, meeting)
+        shown = cards.cancelled_card(meeting, group.name, reason, *again, cards.all_meetings(meeting))
+        return Reply(shown, window=TITLE)
+    if meeting.state == MeetingStatus.RUNNING and leads(call, meeting):
+        return Reply((*chair(call, meeting), *_latest_notes(call, meeting)))
+    if meeting.state == MeetingStatus.RUNNING:
+        runs = read_running(tx, group, meeting)
+        known = [agenda.as_known(call, each) for each in runs.topics]
+        runs = replace(runs, topics=known, topic=agenda.as_known(call, runs.topic))
+        return Reply((*runs.details(is_member=is_member), *_latest_notes(call, meeting)), window=TITLE)
+    points = agenda.points(call.registry, tx, group, meeting, call.at)
+    points = [replace(each, words=agenda.words_for(call, each)) for each in points]
+    may_change, own_number = changes(call, meeting), call.seat.number if is_member else None
+    removes = any(each.topic and (may_change or each.topic.raised_by == own_number) for each in points)
+    shown = _agenda(tx, group, meeting, points).details(
+        is_member=is_member, changes=may_change, removes=removes
+    )
+    return Reply(shown, window=TITLE)
+
+
+def _latest_notes(call: Call[Session], meeting: Meeting) -> tuple[Block, ...]:
+    """Show members the last notes, which can be corrected while everybody is there."""
+    if call.seat_or_none is None:
+        return ()
+    struck = struck_notes(call.tx, meeting)
+    notes = [(n, each) for n, each in enumerate(notes_of(call.tx, meeting), 1) if each.seq not in struck]
+    said = [Text("{n}. {topic}", n=n, topic=each.text[:TOPIC]) for n, each in notes[-LAST_NOTES:]]
+    if not said:
+        return ()
+    strike = cards.button(meeting, Text("Strike note"), "meeting strike")
+    shown = Paragraph(lines(Text("{title}", title=Bold(Text("Latest notes"))), *said))
+    return (shown, Buttons((strike,))) if to_strike(call, meeting) else (shown,)
+
+
+def _agenda(tx: Session, group: Group, meeting: Meeting, points: Sequence[agenda.Point]) -> cards.Agenda:
+    return cards.Agenda(
+        meeting=meeting,
+        group=group.name,
+        topics=[each.words for each in points],
+        minutes=sum(each.topic.minutes for each in points if each.topic),
+        facilitates=facilitators(tx, meeting),
+        answers=meetings.presence(tx, meeting.id),
+        why_changed=agenda_items.why_changed(tx, meeting),
+    )
+
+
+# Messages
+
+
+def card(context: MessageContext[Session]) -> View | None:
+    """What the channel sees of it, from a week before until it is over. It makes a sound when people have to act:
+    they come now, or say again whether they can."""
+    tx, meeting = context.tx, meetings.find_anywhere(context.tx, context.subject)
+    if meeting is None:
+        return None
+    group = people.group_of(tx, meeting.group_id)
+    if meeting.state == MeetingStatus.CANCELLED:
+        blocks = cards.cancelled_card(meeting, group.name, agenda_items.why_changed(tx, meeting))
+        push = cards.changed(meeting, group.name, is_cancelled=True)
+        return View(blocks, group.reader, push=push, is_silent=True) if meeting.is_posted else None
+    push = cards.meets(meeting, group.name)
+    if meeting.state == MeetingStatus.ENDED:
+        return View(
+            read_minutes(context.registry, tx, meeting).card(), group.reader, push=push, is_silent=True
+        )
+    if meeting.state == MeetingStatus.RUNNING:
+        return View((*read_running(tx, group, meeting).card(), *terms_of(group)), group.reader, push=push)
+    points = agenda.points(context.registry, tx, group, meeting, context.at)
+    shown, is_soon = _agenda(tx, group, meeting, points), meeting.starts_at - context.at <= SOON
+    if shown.has_moved:
+        push = cards.changed(meeting, group.name, is_cancelled=False)
+    blocks = shown.card([each.name for each in points], is_soon=is_soon)
+    return View(
+        (*blocks, *terms_of(group)), group.reader, push=push, is_silent=not (is_soon or shown.has_moved)
+    )
+
+
+# Lists
+
+
+def list_meetings(call: Call[Session], command: List) -> Reply:
+    tx, group, skip = call.tx, call.group, (command.page - 1) * ON_PAGE
+    ahead = meetings.ahead(tx, group.id, ON_PAGE) if command.page == 1 else []
+    ahead = [each for each in ahead if each.planned_at >= call.begins]
+    over = meetings.ended(tx, group.id, ON_PAGE + 1, skip, call.begins)
+    cancelled = meetings.cancelled(tx, group.id, ON_PAGE + 1, skip, call.begins)
+    following = None
+    if max(len(over), len(cancelled)) > ON_PAGE:
+        following = next_page(Text("Earlier meetings"), List.path, group.id, command.page)
+    return Reply(
+        cards.listed(
+            group,
+            ahead,
+            over[:ON_PAGE],
+            cancelled[:ON_PAGE],
+            on_page=partial(web_pages.entry, call) if call.is_page else None,
+            following=following,
+        )
+    )
+
+
+def find(call: Call[Session], typed: str, is_key: bool) -> Meeting:
+    """A meeting of this group. A timer finds those of all groups."""
+    if is_key:
+        found = meetings.find_anywhere(call.tx, typed)
+    else:
+        found = meetings.by_number(call.tx, call.group.id, number_of(typed, "m"))
+    if found is None or (call.group_or_none is not None and found.group_id != call.group.id):
+        raise not_found(
+            Text("I cannot find this meeting here. To see all: {list}", list=Code("/meeting list"))
+        )
+    return found
+
+
+def suggest(call: Call[Session], typed: str, suits: Suits) -> Sequence[Suggestion]:
+    """What comes first, then what is over."""
+    if call.group_or_none is None:
+        return ()
+    ahead = meetings.ahead(call.tx, call.group.id, SUGGESTED)
+    known = (*ahead, *meetings.ended(call.tx, call.group.id, SUGGESTED))
+    found = matching(known, typed, suits, lambda each: f"{each.short} {each.about}")
+    return [Suggestion(each.short, cards.in_menu(each)) for each in found[:SUGGESTED]]
+
+
+# Elsewhere
+
+
+def standing(context: ReportContext[Session]) -> Iterable[Item]:
+    """For *This week*: the next one."""
+    for meeting in meetings.ahead(context.tx, context.group.id, 1):
+        if meeting.starts_at <= context.until + timedelta(days=7):
+            points = agenda.points(context.registry, context.tx, context.group, meeting, context.at)
+            yield Item(
+                meeting.starts_at,
+                cards.standing(meeting, len(points)),
+                label=Text("Meeting"),
+                short=meeting.short,
+            )
+
+
+def next_date(context: ReportContext[Session]) -> Iterable[Item]:
+    """For the pinned card."""
+    for meeting in meetings.ahead(context.tx, context.group.id, 1):
+        yield Item(meeting.starts_at, cards.meets(meeting, context.group.name))

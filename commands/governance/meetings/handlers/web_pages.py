@@ -1,0 +1,97 @@
+"""Meetings on the web: their minutes as a page, and their lines in lists."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
+from typing import Any
+
+from bot.blocks import Block, Button, Entry, Facts, Heading, Paragraph
+from bot.dates.timezones import rules_of
+from bot.framework.buttons import page_link
+from bot.framework.feature import Call
+from bot.i18n import At, Bold, Plural, Text, Words
+from bot.i18n.catalog import day_and_year
+from bot.models.interactions import Field, Form
+from bot.models.notifications import MAILED
+from bot.rendering.phrases import each_line, lines, on_the_clock
+from commands.governance.meetings.handlers.minutes import minutes_for
+from commands.governance.meetings.views import cards
+from commands.governance.meetings.views.minutes_text import Minutes
+from storage.meetings import meetings
+from storage.meetings.meetings import Meeting, MeetingStatus
+from storage.members import memberships
+from storage.session import Session
+
+AHEAD = 3
+"""Meetings to come on the page of the group."""
+
+
+def entry(call: Call[Session], meeting: Meeting, *, in_full: bool = False) -> Entry:
+    """One that is over stands for its minutes. `in_full`: with what came of it, which long lists cannot afford."""
+    listed = replace(cards.entry(meeting, call.group.name), on=meeting.starts_at, kind=Text("Meeting"))
+    if meeting.state != MeetingStatus.ENDED:
+        return listed
+    day = day_and_year(meeting.starts_at.astimezone(rules_of(call.group.zone)), call.reader.language)
+    title = Text("Minutes of {day}", day=day)
+    if meeting.about:
+        title = Text("{about}: minutes of {day}", about=meeting.about, day=day)
+    approved = Text("Approved.") if meeting.approved_at else Text("Not approved yet.")
+    return replace(listed, title=title, text=minutes_for(call, meeting).in_short() if in_full else approved)
+
+
+def of_minutes(call: Call[Session], minutes: Minutes, own: Sequence[Button]) -> tuple[Block, ...]:
+    """What was decided and what is to do, each topic, and who was there. `own`: what this reader can change."""
+    shown = minutes.page(is_member=call.seat_or_none is not None, own=own)
+    if minutes.is_empty:
+        return shown
+    *_, buttons, approved = shown
+    _, *parts, people = minutes.parts()
+    return (
+        Heading(entry(call, minutes.meeting).title),
+        approved,
+        *(block for part in parts for block in _section(part)),
+        Heading(Text("Who was there")),
+        Paragraph(people),
+        buttons,
+    )
+
+
+def _section(part: Words) -> Iterator[Block]:
+    """Approved minutes are kept as text, in which a first line in bold is a title."""
+    first, *others = each_line(part)
+    if not any(isinstance(arg, Bold) for arg in first.args.values()):
+        yield Paragraph(part)
+        return
+    yield Heading(first)
+    if others:
+        yield Paragraph(lines(*others))
+
+
+def on_group_page(call: Call[Session]) -> Iterable[Block]:
+    """What comes, and the last minutes."""
+    tx, group = call.tx, call.group
+    ahead = [each for each in meetings.ahead(tx, group.id, AHEAD) if each.planned_at >= call.begins]
+    for first in ahead[:1]:
+        yield Facts(((Text("Next meeting"), page_link(At(first.starts_at), group.address, first.short)),))
+    if shown := (*ahead, *meetings.ended(tx, group.id, 1, since=call.begins)):
+        yield Heading(Text("Meetings"))
+        yield from (entry(call, each, in_full=True) for each in shown)
+
+
+def form(call: Call[Session], known: Mapping[str, Any], window: Form) -> Form:
+    """For a new one. On the web it names the clock, and how many are told."""
+    if call.request.where.platform != MAILED:
+        return window
+    submit = Plural("Invite {n} person", "Invite {n} people", n=memberships.count(call.tx, call.group.id))
+    return replace(with_clock(call, window), submit=submit)
+
+
+def with_clock(call: Call[Session], window: Form) -> Form:
+    """On the web, the field for the time names its clock."""
+
+    def named(field: Field) -> Field:
+        is_asked = field.name == "when" and call.request.where.platform == MAILED
+        return replace(field, hint=on_the_clock(field.hint, call.reader.zone)) if is_asked else field
+
+    return window.map_fields(named)

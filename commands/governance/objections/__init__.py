@@ -1,0 +1,136 @@
+"""Objections: argued reasons against a proposal that somebody has to answer, and comments that never block."""
+
+from __future__ import annotations
+
+from bot.framework.feature import Feature, Handler, Lookup, MembersRemoved, Message, Overview, PublicEntry
+from bot.framework.summaries import Power, Section
+from bot.i18n import Plural, Text
+from commands.governance.objections import commands, lookup, permissions
+from commands.governance.objections.handlers import (
+    amendments,
+    anonymous,
+    comments,
+    lifecycle,
+    list_comments,
+    response_table,
+)
+from commands.governance.objections.views import cards
+from commands.polls.api.opening import ConsequenceDue
+from commands.polls.api.voting import CommentMailed, VoteChanged
+from storage.objections import objections
+from storage.session import Session
+
+feature = Feature[Session](
+    name="objection",
+    about=Text("objections: say why not, and get an answer"),
+    commands=(
+        Handler(
+            commands.Raise,
+            lifecycle.raise_objection,
+            {"poll": permissions.may_object},
+            window=lifecycle.objection_window,
+            alone=lifecycle.open_proposals,
+            is_nameless=anonymous.is_wanted,
+        ),
+        Handler(commands.List, comments.list_comments),
+        Handler(commands.Responses, response_table.show, {"poll": response_table.must_ask_everybody}),
+        Handler(commands.Sign, lifecycle.sign, {"objection": permissions.may_support}),
+        Handler(
+            commands.Answer,
+            lifecycle.answer,
+            {"objection": permissions.may_answer},
+            suits={"others": comments.waits_for_answer},
+            window=lifecycle.answer_window,
+        ),
+        Handler(commands.Use, amendments.use, {"objection": amendments.may_use}),
+        Handler(
+            commands.Choose,
+            amendments.choose,
+            {"part": amendments.may_choose},
+            suits={"only": amendments.has_wording},
+        ),
+        Handler(commands.Hide, comments.hide, {"objection": permissions.may_hide}, undo=comments.show_again),
+        Handler(
+            commands.Accept,
+            lifecycle.accept,
+            {"objection": permissions.may_resolve},
+            undo=lifecycle.restore,
+            is_nameless=anonymous.is_meant,
+        ),
+        Handler(
+            commands.Keep, lifecycle.keep, {"objection": permissions.may_keep}, is_nameless=anonymous.is_meant
+        ),
+        Handler(
+            commands.Rule,
+            lifecycle.rule,
+            {"objection": permissions.may_overrule},
+            undo=lifecycle.restore,
+        ),
+        Handler(commands.Treat, lifecycle.treat, {"objection": permissions.may_treat}),
+        Handler(
+            commands.Withdraw,
+            lifecycle.withdraw,
+            {"objection": permissions.may_withdraw},
+            undo=lifecycle.restore,
+            is_nameless=anonymous.is_meant,
+        ),
+        Handler(commands.Confirm, list_comments.confirm, {"objection": permissions.may_confirm}),
+        Handler(commands.Show, lookup.show),
+    ),
+    records=(
+        Lookup(
+            "objection",
+            lookup.find,
+            lookup.suggest,
+            letter="O",
+            within={"poll": lookup.within},
+            began=lambda objection: objection.asked_at,
+        ),
+    ),
+    messages=(Message(lifecycle.ON_LIST, lifecycle.answer_on_list, on_lists=True),),
+    on={
+        CommentMailed: list_comments.add,
+        ConsequenceDue: amendments.ranking_ended,
+        VoteChanged: lifecycle.vote_changed,
+        MembersRemoved: lifecycle.members_removed,
+    },
+    overview=Overview(
+        waits=(lookup.needs,),
+        sought=objections.WAITING,
+        lines={Section.COMING: lookup.coming, Section.TOPICS: lookup.topics},
+        minutes={
+            "objection.raised": lookup.in_minutes(cards.was_raised),
+            list_comments.MAILED: lookup.in_minutes(cards.was_raised),
+            "objection.answered": lookup.in_minutes(cards.was_answered),
+            "objection.accepted": lookup.in_minutes(cards.was_resolved),
+            "objection.ruled": lookup.in_minutes(cards.was_overruled),
+        },
+        shares=lookup.shares,
+    ),
+    powers={
+        "objection.ruled": Power(
+            lambda n: Plural("{n} objection overruled", "{n} objections overruled", n=n), "objection.restored"
+        ),
+        "objection.hidden": Power(
+            lambda n: Plural("comments hidden {n} time", "comments hidden {n} times", n=n),
+            "objection.restored",
+        ),
+    },
+    entries={
+        "objection.raised": PublicEntry(Text("Objection raised")),
+        "objection.reworded": PublicEntry(Text("Objection reworded")),
+        list_comments.MAILED: PublicEntry(Text("Comment by e-mail, not confirmed")),
+        "objection.confirmed": PublicEntry(Text("Comment confirmed")),
+        "objection.signed": PublicEntry(Text("Objection supported")),
+        "objection.unsigned": PublicEntry(Text("Support of an objection taken back")),
+        "objection.answered": PublicEntry(Text("Objection answered")),
+        "objection.hidden": PublicEntry(Text("Comment hidden")),
+        "objection.accepted": PublicEntry(Text("Objection resolved")),
+        "objection.kept": PublicEntry(Text("Objection kept after its answer")),
+        "objection.treated": PublicEntry(Text("Comment treated as an objection")),
+        "objection.ruled": PublicEntry(Text("Objection overruled")),
+        "objection.voided": PublicEntry(Text("Objection of an outsider taken out")),
+        "objection.restored": PublicEntry(Text("Objection stands again")),
+        "objection.withdrawn": PublicEntry(Text("Objection withdrawn")),
+    },
+)

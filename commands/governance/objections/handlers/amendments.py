@@ -1,0 +1,251 @@
+"""Another wording for a part. An objection says what it should say. A facilitator uses that, or lets members choose."""
+
+from __future__ import annotations
+
+from datetime import datetime, timedelta
+from string import ascii_uppercase
+
+from bot.blocks import Button, Buttons, Paragraph, State, button
+from bot.errors import Refusal, in_the_past, malformed
+from bot.framework.buttons import undo
+from bot.framework.feature import Call, Ending, passes
+from bot.i18n import At, Code, Text, Words, verbatim
+from bot.models.interactions import Reply
+from bot.rendering.formatter import PlainMarkup, write
+from bot.rendering.phrases import lines
+from commands.governance.objections import permissions
+from commands.governance.objections.commands import LIVE, Choose, Kind, Resolution, Use
+from commands.governance.objections.handlers import anonymous
+from commands.governance.objections.views import cards
+from commands.polls.api import opening, results, voting
+from storage import audit
+from storage.account import delivery_log
+from storage.engine import outbox
+from storage.objections import objections
+from storage.objections.objections import Objection
+from storage.polls import consequences, polls
+from storage.polls.polls import Poll
+from storage.polls.text_versions import digest_of
+from storage.session import Session
+
+_WEEK = timedelta(days=7)
+_LABEL = 70
+"""Characters of a wording in the list of answers. The whole of it stands in the text of the ranking."""
+_SIGNS = str.maketrans("|>=", "/›＝")
+"""A ranking is typed with these."""
+
+
+def _plain(text: str) -> str:
+    return " ".join(text.split())
+
+
+def _changes(part: Poll, wording: str) -> bool:
+    """People also write a dash where they have nothing to propose."""
+    now = part.text or part.question
+    return any(sign.isalnum() for sign in wording) and _plain(wording) != _plain(now)
+
+
+def _proposed(tx: Session, part: Poll) -> list[Objection]:
+    """The live objections to it that have another wording, the oldest first."""
+    raised = objections.of_poll(tx, part.id)
+    return [each for each in raised if each.state in LIVE and _changes(part, each.resolve)]
+
+
+def must_be_new(call: Call[Session], part: Poll, wording: str, participant: int) -> None:
+    """Raises Refusal for a wording that says the same as the part, or as somebody else."""
+    if _plain(wording) == _plain(part.text or part.question):
+        raise malformed("resolve", Text("The part says this already. Write what it should say instead."))
+    for each in _proposed(call.tx, part):
+        if _plain(each.resolve) == _plain(wording) and anonymous.author(call, each) != participant:
+            support = cards.button(each, Text("Support"), "objection sign")
+            raise Refusal(
+                Text("Somebody has proposed this wording already. You can support it."), buttons=(support,)
+            )
+
+
+def _part_of(call: Call[Session], objection: Objection) -> Poll:
+    part = polls.find_anywhere(call.tx, objection.poll_key, call.person.id)
+    assert part is not None, "a poll is never deleted"
+    return part
+
+
+def _must_be_free(call: Call[Session], part: Poll) -> None:
+    opening.may_amend(call, part)
+    if ranking := consequences.running_about(call.tx, part.group_id, consequences.WORDING, part.key):
+        show = button(Text("Details"), "poll show", part.group_id, poll=ranking.key)
+        text = Text("Members are choosing a wording for this part. Wait for the result.")
+        raise Refusal(text, buttons=(show,))
+
+
+def may_use(call: Call[Session], objection: Objection) -> None:
+    if not objection.poll_part or objection.kind != Kind.OBJECTION or not objection.resolve:
+        raise Refusal(Text("This is no wording for a part. You can answer it, and edit the text yourself."))
+    permissions.may_answer(call, objection)
+    part = _part_of(call, objection)
+    _must_be_free(call, part)
+    if not _changes(part, objection.resolve):
+        raise Refusal(Text("This wording changes nothing."))
+
+
+def may_choose(call: Call[Session], part: Poll) -> None:
+    if part.part_of is None:
+        raise Refusal(Text("Name one part of a text, such as P-1.2."))
+    _must_be_free(call, part)
+    if (since := call.group.public_from) is not None and part.opens_at < since <= call.at:
+        raise Refusal(
+            Text("This text is not public, and a ranking would be. Use one of the wordings instead.")
+        )
+    if not _proposed(call.tx, part):
+        raise Refusal(Text("Nobody has proposed another wording for this part."))
+
+
+def has_wording(call: Call[Session], objection: Objection) -> bool:
+    return bool(objection.poll_part and objection.resolve) and objection.state in LIVE
+
+
+def buttons(call: Call[Session], objection: Objection) -> list[Button]:
+    """For a facilitator. Each names the text that they have read."""
+    if not objection.poll_part or not objection.resolve:
+        return []
+    offered = []
+    if passes(may_use, call, objection):
+        seen = {"objection": objection.key, "seen": str(objection.text_seq)}
+        offered.append(button(Text("Use this wording"), Use.path, objection.group_id, **seen))
+    if passes(may_choose, call, _part_of(call, objection)):
+        offered.append(
+            button(Text("Let members choose"), Choose.path, objection.group_id, part=objection.poll_key)
+        )
+    return offered
+
+
+def _in_group(call: Call[Session], text: Words) -> str:
+    """What is kept as a text, in the language of the group."""
+    return write(text, call.group.reader, PlainMarkup())
+
+
+def _answer(call: Call[Session], objection: Objection, text: Words, resolution: Resolution) -> None:
+    """Only its author says whether it is resolved. It comes before the edit, so nobody is asked to edit again."""
+    facts = {"resolution": resolution.value}
+    seq = audit.note(call, "objection.answered", objection, facts, answer=_in_group(call, text))
+    objections.answer(call.tx, objection.id, resolution, call.seat.number, seq)
+    outbox.refresh_cards(call.tx, "poll card", objection.poll_key)
+    author = {anonymous.author(call, objection)}
+    delivery_log.wake_participants(call.tx, objection.group_id, author, call.at)
+
+
+def use(call: Call[Session], command: Use) -> Reply:
+    objection = command.objection
+    may_use(call, objection)
+    if command.seen not in ("", str(objection.text_seq)):
+        text = Text("This wording has changed since you read it.")
+        raise Refusal(text, buttons=(cards.button(objection, Text("Details"), "objection show"),))
+    part = _part_of(call, objection)
+    opening.leave_time(call.tx, call.at, part)
+    _answer(call, objection, Text("The part has this wording now."), Resolution.CHANGES)
+    return _reword(call, part, objection.resolve, objection.short)
+
+
+def _reword(call: Call[Session], part: Poll, wording: str, objection: str) -> Reply:
+    reason = _in_group(call, Text("The wording of {objection}", objection=objection))
+    return opening.reword_part(call, part, wording, reason, {"objection": objection})
+
+
+def _version(part: Poll) -> str:
+    return digest_of(part.question, part.text)
+
+
+def choose(call: Call[Session], command: Choose) -> Reply:
+    """The text as it is stands last, as "Further discussion" does at Debian. The whole stays open long enough."""
+    part = command.part
+    may_choose(call, part)
+    if command.closes is not None and command.closes <= call.at:
+        raise in_the_past("closes", command.closes)
+    proposed, named = _proposed(call.tx, part), {each.id for each in command.only}
+    if named - {each.id for each in proposed}:
+        raise malformed("only", Text("Name only objections that have a wording for this part."))
+    proposed = [each for each in proposed if each.id in named or not named]
+    texts = [*(each.resolve for each in proposed), part.text or part.question]
+    names = [*ascii_uppercase[: len(proposed)], _in_group(call, Text("As it is"))]
+    # Each line has its letter. Else the end of one wording could pass for another one.
+    every = "\n\n".join(
+        "\n".join(f"{name}: {line}" for line in text.splitlines() if line.strip())
+        for name, text in zip(names, texts, strict=False)
+    )
+    if len(texts) > opening.MOST_RANKED or len(every) > results.item_lists.LONGEST_TEXT:
+        line = Code(f'/objection choose {part.short} only:"{", ".join(each.short for each in proposed[:2])}"')
+        raise Refusal(
+            Text("These wordings are too long for one ranking. Name some of them: {line}", line=line)
+        )
+    labels = [f"{name}: {_brief(text)}" for name, text in zip(names, texts, strict=True)]
+    whole = polls.whole_of(call.tx, part)
+    question = Text("Which wording for part {part} of {poll}?", part=part.part, poll=whole.short)
+    # The entries have the wordings as they are now, also if their authors change them later.
+    subject = " ".join((part.key, _version(part), *(f"{each.number}:{each.text_seq}" for each in proposed)))
+    ranking = opening.open_binding_poll(
+        call, _in_group(call, question), purpose=consequences.WORDING, subject=subject, ranking=labels,
+        text=every,
+        lasts=command.closes - call.at if command.closes else _WEEK,
+    )  # fmt: skip
+    until = _keep_open(call, part, ranking)
+    said = [Text("The winner becomes the text of the part, {closes}.", closes=At(ranking.closes_at))]
+    if until is not None:
+        said.append(Text("{poll} now closes {closes}.", poll=whole.short, closes=At(until)))
+    back = undo("poll withdraw", *voting.poll_button(ranking, Text("Undo"), "poll withdraw").values)
+    return Reply((State(Text("Posted:"), verbatim(ranking.question)), Paragraph(lines(*said)), Buttons(back)))
+
+
+def _brief(text: str) -> str:
+    plain = _plain(text).translate(_SIGNS)
+    return plain if len(plain) <= _LABEL else f"{plain[:_LABEL].rstrip()}…"
+
+
+def _keep_open(call: Call[Session], part: Poll, ranking: Poll) -> datetime | None:
+    reason = _in_group(
+        call, Text("Members choose a wording for part {part}: {poll}", part=part.part, poll=ranking.short)
+    )
+    return opening.keep_open_for_edit(call, part, max(ranking.closes_at, call.at), reason)
+
+
+def ranking_ended(call: Call[Session], event: opening.ConsequenceDue) -> None:
+    """The winner is the new text, exactly as the voters read it. Each objection in the ranking gets its answer."""
+    ranking, tx = event.poll, call.tx
+    if ranking.purpose != consequences.WORDING or event.ending is not Ending.PASSED:
+        return
+    key, version, *pairs = ranking.subject.split()
+    entries = [(int(number), int(seq)) for number, _, seq in (pair.partition(":") for pair in pairs)]
+    part, (winner,) = polls.find_anywhere(tx, key), event.winners
+    assert part is not None, "a poll is never deleted"
+    wording = ""
+    if winner < len(entries):
+        wording = audit.opening(tx, part.group_id, entries[winner][1], "resolve") or ""
+        _must_be_possible(call, part, version, wording)
+        _keep_open(call, part, ranking)
+        part = polls.find_anywhere(tx, key) or part
+    if part.state != "open":
+        return
+    for place, (number, seq) in enumerate(entries):
+        objection = objections.by_number(tx, part.group_id, number)
+        if objection is not None and objection.state in LIVE and objection.text_seq == seq:
+            text = Text("Members chose to keep the text: {poll}", poll=ranking.short)
+            if place == winner:
+                text = Text("Members chose this wording: {poll}", poll=ranking.short)
+            elif wording:
+                text = Text("Members chose another wording: {poll}", poll=ranking.short)
+            _answer(call, objection, text, Resolution.CHANGES if wording else Resolution.STAYS)
+    if wording:
+        _reword(call, part, wording, f"O-{entries[winner][0]}")
+
+
+def _must_be_possible(call: Call[Session], part: Poll, version: str, wording: str) -> None:
+    show = (voting.poll_button(part, Text("Show it"), "poll show"),)
+    if part.state != "open" or part.closes_at <= call.at:
+        raise Refusal(Text("The vote on the text is over. To use this wording, ask again."), buttons=show)
+    if _version(part) != version:
+        raise Refusal(
+            Text("The part was edited meanwhile. Edit it yourself, or let members choose again."),
+            buttons=show,
+        )
+    if not wording:
+        raise Refusal(
+            Text("The wording was erased with its author's data. Edit the part yourself."), buttons=show
+        )

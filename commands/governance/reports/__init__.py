@@ -1,0 +1,35 @@
+"""Reports: what a group did in any period, for its members, the public, and a body that waits for an account."""
+
+from __future__ import annotations
+
+from bot.framework.feature import Feature, Handler, Message, Overview, PublicEntry
+from bot.framework.summaries import Section
+from bot.i18n import Text
+from commands.governance.reports import commands
+from commands.governance.reports.handlers import show, submission
+from storage import reports
+from storage.digests import schedules
+from storage.session import Session
+
+feature = Feature[Session](
+    name="report",
+    about=Text("reports for any time, and for those who wait for one"),
+    commands=(
+        Handler(commands.Show, show.show),
+        Handler(commands.Balance, show.balance),
+        Handler(commands.Schedule, submission.schedule, window=submission.settings_window),
+        Handler(commands.Write, submission.write, window=submission.window),
+        Handler(commands.Due, submission.due),
+    ),
+    messages=(
+        Message(submission.POSTED, submission.to_group, on_lists=True),
+        Message(submission.RECEIVED, submission.to_receiver, on_lists=True),
+    ),
+    overview=Overview(
+        waits=(submission.needs,),
+        sought=(schedules.OWED,),
+        lines={Section.REPORTS: show.to_read, Section.STANDING: show.last_year},
+        page=show.on_group_page,
+    ),
+    entries={"report.scheduled": Text("Report set up"), reports.SENT: PublicEntry(Text("Report sent"))},
+)

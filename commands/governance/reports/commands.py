@@ -1,0 +1,134 @@
+"""The commands about reports, as people type them."""
+
+from enum import StrEnum
+from typing import Annotated
+
+from bot.framework.commands import A_YEAR, Choice, Command, Flag, Line, Lines, Menu, Record, Right, Scope
+from bot.i18n import Text
+from storage.digests.schedules import Digest
+
+_PERIOD = Line(
+    about=Text("which time, such as 2027 or july to september"), label=Text("Which time?"), most=100
+)
+_ANSWER = Lines(about=Text("your answer to a question of the receiver"), label=Text("Your answer"), most=1500)
+ANSWERS = ("first", "second", "third", "fourth", "fifth")
+"""The parameters for answers. A window on Discord has five fields."""
+
+
+class Show(Command):
+    path = "report show"
+    also = ("report",)
+    menu = Menu.MORE
+    title = Text("Report")
+    about = Text("Show the report for any time")
+    right = Right.ANYONE
+    reads = True
+    long = True
+    window = True
+    pages = ("report", A_YEAR)
+    example = '/report show "this quarter"'
+
+    period: Annotated[str, _PERIOD] = ""
+    plain: Annotated[bool, Flag(about=Text("yes: as text to copy"), hidden=True)] = False
+
+
+class Balance(Command):
+    path = "report balance"
+    also = (
+        "balance",
+        "digest balance",
+    )
+    title = Text("Balance")
+    about = Text("Compare how much each stakeholder group takes part")
+    right = Right.SEATED
+    reads = True
+    long = True
+    window = True
+    example = "/report balance"
+
+    period: Annotated[str, _PERIOD] = ""
+
+
+class Every(StrEnum):
+    NEVER = "never"
+    QUARTER = "quarter"
+    YEAR = "year"
+
+
+class Schedule(Command):
+    path = "report schedule"
+    also = ("report set", "report every")
+    menu = Menu.MANAGE
+    title, submit = Text("Report"), Text("Save")
+    about = Text("Set who gets a report, and how often")
+    right = Right.COORDINATOR
+    form = ("every", "receiver", "questions")
+    example = Text('/report schedule quarter questions:"What do you need from us?"')
+
+    every: Annotated[
+        Every,
+        Choice(
+            about=Text("never, quarter or year"),
+            label=Text("How often?"),
+            of=Every,
+            labels=(
+                (Every.NEVER, Text("Never")),
+                (Every.QUARTER, Text("Every 3 months")),
+                (Every.YEAR, Text("Every year")),
+            ),
+            also=(
+                (Every.NEVER, "no, none, off, stop"),
+                (
+                    Every.QUARTER,
+                    "quarterly, every quarter, each quarter, 3 months, three months, every three months",
+                ),
+                (Every.YEAR, "yearly, annually, annual, each year, once a year"),
+            ),
+        ),
+    ]
+    receiver: Annotated[
+        str | None,
+        Line(
+            about=Text("a group, an e-mail address, or nobody"),
+            label=Text("Who receives it?"),
+            hint=Text("A group, or an e-mail address."),
+            most=254,
+        ),
+    ] = None
+    questions: Annotated[
+        str | None,
+        Lines(
+            about=Text("their questions"),
+            label=Text("Their questions"),
+            hint=Text("One per line."),
+            most=1100,
+        ),
+    ] = None
+
+
+class Write(Command):
+    path = "report write"
+    also = ("report send",)
+    title, submit = Text("Write report"), Text("Send report")
+    about = Text("Answer the receiver’s questions, and send the report")
+    right = Right.FACILITATOR
+    long = True
+    form = ("first",)
+    example = Text('/report write "We need two more editors."')
+
+    first: Annotated[str, _ANSWER]
+    second: Annotated[str, _ANSWER] = ""
+    third: Annotated[str, _ANSWER] = ""
+    fourth: Annotated[str, _ANSWER] = ""
+    fifth: Annotated[str, _ANSWER] = ""
+    period: Annotated[str, _PERIOD] = ""
+    asked: Annotated[str, Line(about=Text("which questions were shown"), hidden=True)] = ""
+
+
+class Due(Command):
+    path = "report due"
+    about = Text("A report is due, or late")
+    right = Right.CLOCK
+    scope = Scope.NONE
+
+    digest: Annotated[Digest, Record("digest", about=Text("which"))]

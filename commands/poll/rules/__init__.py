@@ -1,4 +1,0 @@
-"""The rules of polls, from values to values.
-
-No storage, no clock, no texts for people, no floats. `commands.poll.views` writes sentences from these values.
-"""

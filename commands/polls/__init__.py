@@ -1,0 +1,212 @@
+"""Polls: a question put to a frozen roll, decided by rules that everybody can read."""
+
+from __future__ import annotations
+
+from bot.framework.feature import (
+    AnonymousEntry,
+    ChannelAdded,
+    Feature,
+    Handler,
+    Lookup,
+    MembersChanged,
+    MembersRemoved,
+    Message,
+    Overview,
+    PublicEntry,
+    Restored,
+    SeatGiven,
+)
+from bot.framework.member_events import MemberGone, RolesCounted, StakeholderChosen
+from bot.framework.summaries import Power, Section
+from bot.i18n import Plural, Text
+from commands.polls import commands, lookup, notifications, permissions, summaries
+from commands.polls.handlers import show
+from commands.polls.handlers.closing import binding_polls, close, email_results, ties
+from commands.polls.handlers.opening import (
+    cancelling,
+    consensus_calls,
+    create,
+    editing,
+    handover,
+    late_cards,
+    multipart,
+    scheduled,
+    translations,
+)
+from commands.polls.handlers.voting import (
+    departures,
+    eligibility,
+    participation,
+    recusal,
+    reminders,
+    removals,
+    revote,
+    role_counts,
+    vote,
+)
+from commands.polls.models import CARD, DRAW, REMINDER, RESULT
+from commands.polls.open_letters import signatures
+from storage.polls import consequences as stored_consequences
+from storage.polls import polls
+from storage.polls import ties as stored_ties
+from storage.polls.states import State
+from storage.session import Session
+
+feature = Feature[Session](
+    name="poll",
+    about=Text("polls: ask the group, vote, see what came out and why"),
+    commands=(
+        Handler(
+            commands.Open,
+            consensus_calls.ask_group,
+            suits={"like": permissions.is_over},
+            window=create.window,
+        ),
+        Handler(
+            commands.Call, consensus_calls.ask, suits={"like": permissions.is_over}, window=create.window
+        ),
+        Handler(
+            commands.Vote,
+            vote.vote,
+            suits={"poll": vote.can_vote},
+            window=vote.window,
+            alone=lookup.polls_to_vote_on,
+        ),
+        Handler(commands.Show, show.show),
+        Handler(commands.List, show.list_polls),
+        Handler(commands.Amend, editing.amend, {"poll": editing.may_amend}, window=editing.edit_window),
+        Handler(
+            translations.Translate,
+            translations.translate,
+            {"poll": permissions.may_change},
+            window=translations.window,
+        ),
+        Handler(commands.Extend, editing.extend, {"poll": editing.may_extend}, undo=editing.close_as_before),
+        Handler(commands.Close, close.close, {"poll": close.may_close}, alone=close.why_not_now),
+        Handler(
+            commands.Withdraw,
+            cancelling.withdraw,
+            {"poll": cancelling.require_can_cancel},
+        ),
+        Handler(commands.Reopen, cancelling.reopen, {"poll": cancelling.may_reopen}),
+        Handler(commands.Nudge, reminders.nudge, {"poll": reminders.may_nudge}),
+        Handler(commands.Recuse, recusal.recuse, suits={"poll": permissions.can_vote}),
+        Handler(
+            signatures.Sign,
+            signatures.sign,
+            {"poll": signatures.may_sign},
+            window=signatures.window,
+            undo=signatures.restore,
+        ),
+        Handler(signatures.Confirm, signatures.confirm, {"poll": signatures.may_strike}),
+        Handler(
+            signatures.Strike, signatures.strike, {"poll": signatures.may_strike}, undo=signatures.restore
+        ),
+        Handler(commands.Handover, handover.hand_over, {"poll": handover.require_can_hand_over}),
+        Handler(commands.Start, scheduled.start),
+        Handler(commands.Expire, close.expire),
+        Handler(commands.BreakTie, ties.break_overdue_tie),
+        Handler(commands.Check, multipart.check_more),
+        Handler(commands.Renew, revote.renew_unreadable),
+        Handler(commands.Tell, reminders.plan_reminders),
+        Handler(commands.CameLate, late_cards.came_late),
+        Handler(commands.Forget, cancelling.forget),
+        Handler(commands.Draw, ties.draw, {"poll": ties.open_tie}, window=ties.window),
+    ),
+    records=(
+        Lookup(
+            "poll",
+            lookup.find,
+            lookup.suggest,
+            letter="P",
+            card=CARD,
+            which=Text("Which poll do you mean?"),
+            within={"removed members": removals.closed_with_their_votes},
+            began=lambda poll: poll.opens_at,
+        ),
+    ),
+    messages=(
+        Message(CARD, notifications.poll_card, begins=True, on_lists=True),
+        Message(RESULT, notifications.result_post, on_lists=True),
+        Message(DRAW, notifications.draw),
+        Message(REMINDER, reminders.channel_reminder),
+    ),
+    on={
+        ChannelAdded: create.channel_added,
+        MemberGone: departures.member_gone,
+        MembersChanged: eligibility.members_changed,
+        MembersRemoved: removals.members_removed,
+        RolesCounted: role_counts.roles_counted,
+        Restored: revote.restored,
+        SeatGiven: eligibility.seat_given,
+        StakeholderChosen: role_counts.stakeholder_chosen,
+    },
+    overview=Overview(
+        waits=(lookup.needs, handover.needs, ties.needs, binding_polls.needs, signatures.needs),
+        sought=(polls.in_state(State.OPEN), stored_ties.OPEN, stored_consequences.FAILED),
+        lines={
+            Section.DECIDED: summaries.decided,
+            Section.UNDECIDED: summaries.undecided,
+            Section.OPEN: summaries.to_vote_on,
+            Section.STANDING: summaries.commented,
+            Section.TOPICS: summaries.topics,
+            Section.COMING: summaries.coming,
+            Section.PARTICIPATION: participation.members_who_voted,
+        },
+        minutes={"poll.opened": summaries.minutes_of_opened, "poll.closed": summaries.minutes_of_closed},
+        dates=summaries.dates,
+        news=email_results.results,
+        page=show.on_group_page,
+        shares=participation.shares,
+    ),
+    permissions=(show.can_open_ballot,),
+    powers={
+        "ballot.entered": Power(
+            lambda n: Plural("{n} vote entered for somebody", "{n} votes entered for somebody", n=n)
+        ),
+    },
+    entries={
+        "poll.scheduled": PublicEntry(Text("Poll planned")),
+        "poll.opened": PublicEntry(Text("Poll opened")),
+        "poll.dropped": Text("Poll not opened"),
+        "poll.unanswered": Text("Check-in stopped after three rounds without an answer"),
+        "poll.amended": PublicEntry(Text("Poll edited")),
+        "poll.corrected": PublicEntry(Text("Spelling corrected, votes kept")),
+        "poll.translated": PublicEntry(Text("Question translated")),
+        "poll.put-off": PublicEntry(Text("More time for a poll, after an objection")),
+        "poll.as-before": PublicEntry(Text("Poll closes as before")),
+        "poll.extended": PublicEntry(Text("More time for a poll")),
+        "poll.renewed": PublicEntry(Text("New vote, because votes were lost")),
+        "poll.nudged": Text("Reminder of a poll"),
+        "poll.admitted": Text("Poll opened to new members"),
+        "poll.joined": Text("Two places of one person joined in a poll"),
+        "poll.recounted": PublicEntry(Text("Votes of outsiders taken out")),
+        "poll.recused": Text("No part in a poll"),
+        "poll.spoke": Text("Other stakeholder group in a poll"),
+        "poll.gone": Text("Member gone during a poll"),
+        "poll.back": Text("Return during a poll"),
+        "poll.returned": Text("Vote taken back from a substitute"),
+        "poll.signed": PublicEntry(Text("Letter signed")),
+        "poll.unsigned": PublicEntry(Text("Signature taken back")),
+        "poll.confirmed": PublicEntry(Text("Signature confirmed")),
+        "poll.unconfirmed": PublicEntry(Text("Signature no longer confirmed")),
+        "poll.signature-restored": PublicEntry(Text("Signature put back")),
+        "poll.struck": PublicEntry(Text("Signature removed")),
+        "poll.handed": Text("Poll handed over"),
+        "poll.withdrawn": PublicEntry(Text("Poll cancelled")),
+        "poll.part-withdrawn": PublicEntry(Text("Part of a poll cancelled")),
+        "poll.counted": Text("Votes of a cancelled poll counted"),
+        "poll.reopened": PublicEntry(Text("Cancelled poll opened again")),
+        "poll.stopped": PublicEntry(Text("Voting ended early")),
+        "poll.closed": PublicEntry(Text("Poll closed")),
+        "poll.narrowed": PublicEntry(Text("Counted without those who withdrew")),
+        "poll.not-done": PublicEntry(Text("Result of a poll not carried out")),
+        "poll.draw_announced": PublicEntry(Text("Draw announced, to break a tie")),
+        "poll.drawn": PublicEntry(Text("Tie broken by a draw")),
+        # Nobody needs to know who has not voted.
+        "ballot.cast": AnonymousEntry(Text("Vote", context="record")),
+        "ballot.entered": Text("Vote by phone or e-mail"),
+        "ballot.withdrawn": AnonymousEntry(Text("Vote taken back")),
+        "ballot.voided": AnonymousEntry(Text("Vote lost")),
+    },
+)

@@ -1,0 +1,21 @@
+"""Letters: answers to our e-mails. One that is certainly a vote is counted; all others lead to a page with buttons."""
+
+from __future__ import annotations
+
+from bot.framework.feature import Feature, Handler, Message
+from bot.i18n import Text
+from commands.polls.email_replies import commands, handlers
+from storage.session import Session
+
+feature = Feature[Session](
+    name="letter",
+    about=Text("answers by e-mail"),
+    commands=(
+        Handler(commands.ShowText, handlers.show_text),
+        Handler(commands.Answer, handlers.answer),
+        Handler(commands.Comment, handlers.comment),
+        Handler(commands.Exposed, handlers.exposed),
+        Handler(commands.Post, handlers.post, window=handlers.post_window),
+    ),
+    messages=(Message(handlers.ANSWER, handlers.promised_answer),),
+)

@@ -1,0 +1,311 @@
+"""Reads an answer to an e-mail as a vote, if that is certain. Else it says what is missing, and leads to the page."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
+from typing import Any, Final
+
+from bot.addresses import AccountRef, ChannelRef, MessageRef
+from bot.blocks import Button, Buttons, Heading, Paragraph
+from bot.engine.execution import is_first_action, press_button
+from bot.errors import Refusal, malformed, not_found
+from bot.framework.buttons import VOTE
+from bot.framework.feature import Call, MessageContext, PersonArrived
+from bot.framework.payloads import unpack
+from bot.i18n import Text, verbatim
+from bot.i18n.input_words import known, one_of, reading_in
+from bot.models.auth import NEW_LINK_DELAY, AuthLevel
+from bot.models.interactions import Field, Form, Input, PlatformFacts, Reply, Suggestion, View
+from bot.models.members import Person, Role, reader_of
+from bot.models.notifications import DAY, MAILED, NO_MESSAGES
+from bot.parse.tokenizer import PART
+from bot.ports import NewAddresses, SentLetter
+from bot.rendering.phrases import lines
+from bot.rendering.reply_json import pack_reply, unpack_reply
+from commands.polls.api import results, voting
+from commands.polls.email_replies import views
+from commands.polls.email_replies.commands import (
+    TEXT,
+    Answer,
+    Comment,
+    Exposed,
+    OfLetter,
+    Post,
+    ShowText,
+    Way,
+)
+from storage.account import notifications, revocations
+from storage.engine import sent_emails
+from storage.engine.sent_emails import LetterAnswer
+from storage.members import people
+from storage.polls import polls
+from storage.polls.polls import Poll
+from storage.session import Session
+
+ANSWER: Final = sent_emails.ANSWER
+A_DAY: Final = 10
+"""Answers that we send to somebody: their computer may answer each. That a vote is counted is always told."""
+_ID: Final = re.compile(rf"\s*[Pp]\s?[-–]?\s?([0-9]{{1,9}})((?:{PART})?)\b[\s:.,)–-]*")
+"""With which an answer begins, where several questions stood in the e-mail."""
+_STOP: Final = one_of("stop unsubscribe")
+"""Alone in the first line, in any language, it ends our e-mails."""
+
+
+def show_text(call: Call[Session], command: ShowText) -> Reply:
+    """What an e-mail says of a poll below its question. If that is all of it, and people can vote by an answer, the
+    small print says how."""
+    poll = command.poll
+    if command.read not in ("", poll.digest):
+        raise Refusal(Text("The question has changed"))
+    is_invited = call.seat_or_none is not None and call.seat.added_by != 0
+    return Reply(views.text(poll, _parts(call, poll), command.words, links=not is_invited))
+
+
+def _parts(call: Call[Session], poll: Poll) -> Sequence[Poll]:
+    """As the caller sees them."""
+    return polls.parts(call.tx, poll.id, call.person.id) if poll.parts else ()
+
+
+# Answers to an e-mail for one person
+
+
+def answer(call: Call[Session], command: Answer) -> Reply:
+    """What we say to it is promised in the same transaction."""
+    letter, key = _letter(call, command), call.request.id
+    if sent_emails.answer(call.tx, key) is not None:
+        return Reply(())
+    reply, is_counted = _read(_as(call, letter.account), letter, command)
+    if command.files:
+        reply = replace(reply, blocks=(*reply.blocks, Paragraph(Text("I do not read what is attached."))))
+    if is_counted or sent_emails.answers_since(call.tx, str(letter.account), call.at - DAY) < A_DAY:
+        _promise(call, key, letter.account, reply, letter.stop, command.message)
+    return Reply(())
+
+
+def _read(call: Call[Session], letter: SentLetter, command: Answer) -> tuple[Reply, bool]:
+    """What we say, and whether a vote was counted."""
+    revoked_at = call.tx.find_revoked_at(letter.account, is_link=False)
+    if revoked_at is not None and letter.sent_at <= revoked_at:
+        return views.render_revoked(), False
+    with reading_in(*known()):
+        if not command.sender and command.text.partition("\n")[0].strip(" .!").casefold() in _STOP:
+            return _stop(call, letter), False
+    found = (polls.find_anywhere(call.tx, key, call.person.id) for key in letter.polls)
+    poll, text = _meant([poll for poll in found if poll is not None], command.text)
+    if poll is None:
+        return views.only_in_inbox(), False
+    call = _as(call, letter.account, poll.group_id)
+    with reading_in(call.reader.language, call.group.language):
+        read = voting.read_mail(poll, text)
+        if (obstacle := _obstacle(call, letter, poll)) is not None:
+            return obstacle, False
+        if command.sender:
+            return views.was_it_you(poll, text, read[0] if read else "", command.sender), False
+        if read is None or command.indirect:
+            return views.unclear(poll, text), False
+    choice, reason = read
+    if poll.place is not None and (poll.voted or any(part.voted for part in _parts(call, poll))):
+        if choice == poll.place.choice and reason in ("", poll.place.reason):
+            return views.counted(poll, choice, poll.place.reason, ""), False
+        return views.second_vote(poll, choice, reason), False
+    if not letter.digest:
+        return views.only_on_page(poll, views.NOT_WHOLE), False
+    reply = _vote(call, poll, choice, reason, letter.digest)
+    return reply, reply.accepted
+
+
+def _obstacle(call: Call[Session], letter: SentLetter, poll: Poll) -> Reply | None:
+    """Why no answer to this e-mail can be a vote, whatever it says."""
+    if poll.state != "open" or call.at >= poll.closes_at:
+        return views.too_late(
+            poll, results.outcome_of(call.tx, poll).full if poll.state == "closed" else None
+        )
+    if not voting.is_current(call, poll, letter.digest):
+        return views.has_changed(poll)
+    if not voting.answers_by_mail(poll):
+        return views.only_on_page(poll, views.SECRET if poll.visibility == "secret" else views.NO_LINE)
+    return None
+
+
+def _meant(asked: Sequence[Poll], text: str) -> tuple[Poll | None, str]:
+    """The poll that is answered, and the answer. None: it could be several."""
+    if named := _ID.match(text):
+        asked = [poll for poll in asked if (poll.number, poll.part) == (int(named[1]), named[2][1:])]
+        text = text[named.end() :]
+    return (asked[0] if len(asked) == 1 else None), text
+
+
+def _vote(call: Call[Session], poll: Poll, choice: str, reason: str, digest: str) -> Reply:
+    """The same as the press of a button in that group. Who was invited has come by it."""
+    if is_first_action(call, Answer):
+        call.emit(PersonArrived(VOTE))
+        call = _as(call, call.account, poll.group_id)
+    try:
+        voted = press_button(
+            call, voting.poll_button(poll, Text("Vote"), VOTE, choice=choice, reason=reason, read=digest)
+        )
+    except Refusal as refusal:
+        return views.refused(poll, refusal.faults[0].text if refusal.faults else refusal.text)
+    if not voted.accepted:
+        return views.only_on_page(poll, views.NO_LINE)
+    names = [name for name in call.tx.in_role(poll.group_id, Role.COORDINATOR) if name != call.person.name]
+    return views.counted(poll, choice, reason, names[0] if names else "")
+
+
+def _stop(call: Call[Session], letter: SentLetter) -> Reply:
+    path, given = unpack(letter.stop)
+    inside = _as(call, letter.account, int(given["group"]) if "group" in given else None)
+    try:
+        return views.stopped(press_button(inside, Button(Text("Stop"), path, tuple(given.items()))).blocks)
+    except Refusal as refusal:
+        return views.stopped((Paragraph(refusal.text),))
+
+
+def exposed(call: Call[Session], command: Exposed) -> Reply:
+    """Everybody can read its mark now, so no answer to it counts any more. Its reader's links end too."""
+    letter = _letter(call, command)
+    sent_emails.drop(call.tx, letter.mark)
+    revocations.revoke(call.tx, letter.account, call.at, includes_sessions=False)
+    _promise(
+        replace(call, at=call.at + NEW_LINK_DELAY),
+        call.request.id,
+        letter.account,
+        views.exposed(),
+        letter.stop,
+    )
+    return Reply(())
+
+
+def _letter(call: Call[Session], command: OfLetter) -> SentLetter:
+    if (letter := call.tx.letter(command.letter)) is None:
+        raise not_found(Text("I do not know this e-mail."))
+    return letter
+
+
+def _as(
+    call: Call[Session], account: AccountRef, group_id: int | None = None, name: str = ""
+) -> Call[Session]:
+    """The call of the person with this account. `name`: what they are called, if we do not know them."""
+    there = call.tx.context(account, call.request.where, group_id)
+    person = there.person or Person(None, name, "", "")
+    call = replace(
+        call,
+        request=replace(call.request, who=account, known=PlatformFacts(name=name, auth=AuthLevel.LINK)),
+        person=person,
+    )
+    if there.group is None:
+        return call
+    return replace(call.within(there), reader=reader_of(person, there.group, call.at))
+
+
+# What we say
+
+
+def _promise(
+    call: Call[Session], key: str, account: AccountRef, reply: Reply, stop: str = "", replies_to: str = ""
+) -> None:
+    """`stop`: the command that ends our e-mails to them, if it is not the usual one."""
+    path, given = unpack(stop) if stop else NO_MESSAGES
+    way_out = Buttons((Button(Text("Stop"), path, tuple(given.items())),))
+    packed = pack_reply(Reply((*reply.blocks, way_out)))
+    sent_emails.promise_answer(
+        call.tx, LetterAnswer(key=key, account=str(account), replies_to=replies_to, reply=packed, at=call.at)
+    )
+
+
+def promised_answer(context: MessageContext[Session]) -> View | None:
+    """The heading of a reply is the subject of the e-mail."""
+    answer = sent_emails.answer(context.tx, context.subject)
+    person_id = people.person_of_address(context.tx, context.address)
+    box = notifications.mailbox(context.tx, person_id) if person_id is not None else None
+    if answer is None or box is None:
+        return None
+    subject, *said = unpack_reply(answer.reply).blocks
+    assert isinstance(subject, Heading), "each of our answers begins so"
+    theirs = MessageRef(ChannelRef.parse(context.address), answer.replies_to)
+    return View(tuple(said), box.reader, push=subject.text, answers=theirs)
+
+
+# On a mailing list
+
+
+def comment(call: Call[Session], command: Comment) -> Reply:
+    """It is never a vote. A member in whose name it reads like one is asked, once."""
+    tx, letter, web = call.tx, _letter(call, command), call.web
+    assert web is not None, "the e-mail came by it"
+    accounts = web.known_by(tx, command.sender) if command.sender else ()
+    account = accounts[0] if accounts else AccountRef(MAILED, "", call.key())
+    here = tx.context(account, call.request.where, None)
+    person_id = here.person.id if here.person else None
+    poll = polls.find_anywhere(tx, letter.polls[0], person_id) if letter.polls else None
+    if poll is None or here.group is None or poll.group_id != here.group.id:
+        raise not_found(Text("I do not know this e-mail."))
+    call = _as(call, account, name=command.name)
+    if person_id is None:  # The name may be forged. It stands beside comments here, and in no other group.
+        call = replace(call, person=replace(call.person, name=command.sender.partition("@")[0]))
+    with reading_in(call.reader.language, call.group.language):
+        read = voting.read_mail(poll, command.text)
+    if read is not None and poll.place is not None:
+        # It is no comment, also after their vote. Else a forged one would show who has voted.
+        if not poll.voted and sent_emails.answer(tx, key := f"{poll.key} {person_id}") is None:
+            _promise(call, key, account, views.vote_too(poll, read[0]))
+        return Reply(())
+    call.emit(voting.CommentMailed(poll, command.text, str(MessageRef(call.request.where, letter.mark))))
+    # We would write there when it is answered. So a forged sender could make us write to any address.
+    if command.sender and not accounts and tx.spend_new_addresses(NewAddresses.LIST_WRITERS, call.at, 1):
+        web.keep(tx, account, command.sender)
+    return Reply(())
+
+
+# The page
+
+
+def post(call: Call[Session], command: Post) -> Reply:
+    """What somebody makes of their text."""
+    poll, text = command.poll, command.text
+    if command.way is Way.VOTE:
+        if not command.choice:
+            raise malformed("choice", Text("Choose your answer."))
+        given = {"choice": command.choice, "reason": text, "read": command.read}
+        return press_button(call, voting.poll_button(poll, Text("Vote"), VOTE, **given))
+    if not text:
+        raise malformed("text", Text("Please write why."))
+    button = voting.poll_button(poll, Text("Post"), "objection raise", kind=command.way.value, text=text)
+    return press_button(call, button)
+
+
+def post_window(call: Call[Session], known: Mapping[str, Any], window: Form) -> Form:
+    """Shows their text, also where a link has brought it, and what can become of it."""
+    poll: Poll | None = known.get("poll")
+    if poll is None:
+        return window
+    answers = tuple(
+        Suggestion(each, voting.answer_words(poll, each)) for each in voting.answers_by_mail(poll)
+    )
+    whole = views.paragraphs(poll, _parts(call, poll)) if call.request.where.platform == MAILED else ()
+    fields = (
+        Field(
+            "choice",
+            Text("Your vote"),
+            Input.RADIO,
+            hint=lines(*map(verbatim, whole), Text("You answered our e-mail. Nothing is counted yet.")),
+            value=known.get("choice", ""),
+            choices=answers,
+        ),
+        Field(
+            "text",
+            Text("What you wrote"),
+            Input.LONG,
+            hint=Text("Members see it with your name."),
+            value=known.get("text", ""),
+            most=TEXT,
+        ),
+    )
+    others = (Way.COMMENT, Text("Post as comment")), (Way.OBJECTION, Text("Object with this"))
+    ways = tuple(Suggestion(way.value, label) for way, label in others)
+    carries = (("read", poll.digest),)
+    return replace(
+        window, question=verbatim(poll.question), fields=fields, submits=("way", ways), carries=carries
+    )

@@ -1,0 +1,89 @@
+"""Results as JSON, as they are stored with a poll that has ended, and as facts for the record.
+
+Of a secret poll a result has only what may be published.
+"""
+
+from __future__ import annotations
+
+import json
+from dataclasses import asdict
+from functools import lru_cache
+from typing import Any
+
+from bot.models.audit_chain import Canonical
+from commands.polls.rules.methods import Method
+from commands.polls.rules.results import Line, Result, Slot
+from commands.polls.rules.verdict import Case, Verdict
+
+
+def write(result: Result) -> str:
+    return json.dumps(asdict(result), ensure_ascii=False, separators=(",", ":"))
+
+
+@lru_cache(maxsize=256)  # A digest reads each result several times.
+def read(text: str) -> Result:
+    """The result that `write` wrote, exactly as it was."""
+    data = json.loads(text, object_hook=_with_tuples)
+    verdict = data["verdict"]
+    verdict.pop("parts", None)  # Older results have it.
+    return Result(
+        **{
+            **data,
+            "method": Method(data["method"]),
+            "verdict": Verdict(**{**verdict, "case": Case(verdict["case"])}),
+            "overall": Line(**data["overall"]),
+            "lines": tuple(Line(**line) for line in data["lines"]),
+            "merged": data["merged"] and Line(**data["merged"]),
+            "slots": tuple(Slot(**slot) for slot in data["slots"]),
+        }
+    )
+
+
+def _with_tuples(values: dict[str, Any]) -> dict[str, Any]:
+    """Lists as the tuples that they were."""
+    return {name: _tuple(each) if isinstance(each, list) else each for name, each in values.items()}
+
+
+def _tuple(values: list[Any]) -> tuple[Any, ...]:
+    return tuple(_tuple(each) if isinstance(each, list) else each for each in values)
+
+
+def outcome(result: Result) -> dict[str, Canonical]:
+    """What everybody may know of a result, however few voted."""
+    decides = result.method.traits.decides
+    return {
+        "passed": ("yes" if result.passed else "no") if decides else "undecided",
+        "reason": result.verdict.case.value,
+        "winners": list(result.winners),
+        "seats": result.overall.seats,
+        "voted": result.overall.voted,
+    }
+
+
+def facts(result: Result) -> dict[str, Canonical]:
+    """The result for the record. Stakeholder groups stand in a list, in their order."""
+    values: dict[str, Canonical] = {
+        **outcome(result),
+        "overall": _line(result.overall),
+        "lines": [_line(line) for line in result.lines],
+    }
+    if result.merged:
+        values["merged"] = _line(result.merged)
+    if result.slots and result.verdict.answers:
+        values["suggested"] = result.verdict.answers[0][0]
+    return values
+
+
+def _line(line: Line) -> dict[str, Canonical]:
+    values: dict[str, Canonical] = {"seats": line.seats, "available": line.available, "voted": line.voted}
+    if line.stakeholder:
+        values["stakeholder"] = line.stakeholder
+    if line.enough is not None:
+        values["enough"] = "yes" if line.enough else "no"
+    if line.uncounted:
+        values["uncounted"] = line.uncounted
+    if line.withheld:
+        values["counts"] = "withheld"
+    else:
+        values["counts"] = [{"choice": choice, "ballots": count} for choice, count in line.counts if count]
+    return values

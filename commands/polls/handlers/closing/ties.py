@@ -1,0 +1,165 @@
+"""How a tie in which a poll ended is broken: by a draw that anybody can repeat (RFC 3797), first announced and
+then made."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from dataclasses import replace
+from datetime import timedelta
+from hashlib import sha256
+from typing import Any
+
+from bot.errors import Refusal, malformed
+from bot.framework.commands import Need
+from bot.framework.feature import Call, Ending, PollEnded
+from bot.i18n import Text, listing
+from bot.i18n.catalog import translate
+from bot.models.audit_chain import Canonical
+from bot.models.interactions import Form, Reply
+from bot.models.random_draw import key_of, order
+from bot.parse.draw_sources import announcing, are_numbers, read_sources
+from commands.polls.commands import BreakTie, Draw
+from commands.polls.handlers.closing import binding_polls, result_json
+from commands.polls.handlers.details import ballots_of, details_of, rules_of
+from commands.polls.models import DRAW
+from commands.polls.permissions import add_entry, is_party, require_impartial
+from commands.polls.rules.draws import after_draw, to_draw
+from commands.polls.rules.methods import Method
+from commands.polls.rules.results import Result
+from commands.polls.rules.totals import rankings
+from commands.polls.views import confirmations, draws
+from storage.engine import outbox
+from storage.groups import groups
+from storage.members import memberships, people
+from storage.polls import personnel, polls, ties
+from storage.polls.polls import Poll
+from storage.polls.states import State
+from storage.polls.ties import PollTie
+from storage.session import Session
+
+MOST_NEEDS = 10
+TIEBREAK_PERIOD = timedelta(days=14)
+"""How long facilitators have to break the tie of an election. After that the bot draws."""
+AUTOMATIC_DRAW = Text("a random number from Convenor")
+
+
+def keep_tie(tx: Session, poll: Poll, result: Result) -> None:
+    """Keeps what it takes to break the tie in which a poll just ended."""
+    rules = rules_of(poll)
+    drawn = to_draw(rules, poll.options, result)
+    if drawn:
+        ranked = rules.method is Method.RANKED
+        ties.keep(tx, poll, drawn, rankings(rules, ballots_of(tx, poll, rules)) if ranked else ())
+        if poll.people:
+            outbox.add_timer(tx, BreakTie.path, poll.key, poll.closes_at + TIEBREAK_PERIOD)
+
+
+def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
+    """First it asks for the sources, then for their numbers."""
+    poll: Poll | None = known.get("poll")
+    tie = ties.of(call.tx, poll.id) if poll is not None else None
+    if tie is None or not tie.sources:
+        return form
+    hint = Text("{sources}", sources=listing(*tie.sources))
+    return form.map_fields(lambda field: replace(field, label=Text("Their numbers"), hint=hint))
+
+
+def open_tie(call: Call[Session], poll: Poll) -> PollTie:
+    """Raises Refusal unless the poll ended in a tie that waits to be broken."""
+    if poll.state != State.CLOSED:
+        raise Refusal(Text("This poll is not closed yet, so it has no tie."))
+    tie = ties.of(call.tx, poll.id)
+    if tie is None:
+        raise Refusal(Text("This poll has no tie to break."))
+    if tie.taken:
+        raise Refusal(Text("This tie is broken already."))
+    require_impartial(call, poll)
+    return tie
+
+
+def draw(call: Call[Session], command: Draw) -> Reply:
+    poll = command.poll
+    tie, sources = open_tie(call, poll), read_sources(command.sources)
+    if not sources:
+        example = Text("EuroMillions of friday")
+        raise malformed("sources", Text("Name at least one source, such as {example}.", example=example))
+    if are_numbers(sources, tie.sources, announcing(f"/poll {poll.short} draw")):
+        _draw(call, poll, tie, sources, call.seat.number)
+        drawn = polls.by_key(call.tx, poll.group_id, poll.key)
+        assert drawn is not None, "a poll that was just there"
+        return Reply(confirmations.ended(details_of(call.tx, drawn, call.group)))
+    return _announce(call, poll, tie, sources)
+
+
+def break_overdue_tie(call: Call[Session], command: BreakTie) -> Reply:
+    """Draw lots for an election whose tie nobody has broken, so that inaction keeps nobody in office."""
+    poll = command.poll
+    tie = ties.of(call.tx, poll.id)
+    if tie is not None and not tie.taken:
+        seed = int(sha256(call.chance().encode()).hexdigest()[:12], 16)
+        sources = (translate(AUTOMATIC_DRAW.source, people.group_of(call.tx, poll.group_id).language),)
+        if not tie.sources:
+            _post_card(call, poll)
+        tie.sources, tie.before = sources, (*tie.sources, *tie.before)
+        _draw(call, poll, tie, (str(seed),), None)
+    return Reply(())
+
+
+def _post_card(call: Call[Session], poll: Poll) -> None:
+    for home in groups.homes(call.tx, poll.group_id):
+        outbox.post_card(call.tx, DRAW, poll.key, home, call.at)
+
+
+def _announce(call: Call[Session], poll: Poll, tie: PollTie, sources: tuple[str, ...]) -> Reply:
+    """If sources are announced again, the old ones are named as well. So nobody can wait in silence for
+    numbers that they like."""
+    tx = call.tx
+    before = tuple(dict.fromkeys((*tie.sources, *tie.before)))
+    facts: dict[str, Canonical] = {"pool": _labels(poll, tie), "sources": list(sources)}
+    if before:
+        facts["instead_of"] = list(before)
+    add_entry(call, poll, "poll.draw_announced", call.seat.number, facts)
+    outbox.refresh_cards(tx, DRAW, poll.key)
+    if not tie.sources:
+        _post_card(call, poll)
+    tie.sources, tie.before = sources, before
+    return Reply(draws.draw_announced(details_of(tx, poll, call.group)))
+
+
+def _draw(call: Call[Session], poll: Poll, tie: PollTie, numbers: tuple[str, ...], by: int | None) -> None:
+    """The tie is broken: the result is completed, and everybody is told."""
+    tx, picks = call.tx, order(numbers, len(tie.pool))
+    taken = tuple(tie.pool[pick - 1] for pick in picks)
+    result = after_draw(rules_of(poll), poll.options, result_json.read(poll.result), tie.ballots, taken)
+    facts: dict[str, Canonical] = {
+        "pool": _labels(poll, tie),
+        "values": list(numbers),
+        "key": key_of(numbers),
+        "picks": list(picks),
+        "result": result_json.facts(result),
+    }
+    add_entry(call, poll, "poll.drawn", by, facts)
+    tie.numbers, tie.taken = numbers, taken
+    tie.counted = "[]"  # The rankings of a secret poll must not outlive the count.
+    polls.get_row(tx, poll.id).result = result_json.write(result)
+    outbox.refresh_cards(tx, DRAW, poll.key)
+    ending = Ending.PASSED if result.passed else Ending.FAILED
+    if result.passed:
+        call.emit(PollEnded(key=poll.key, short=poll.short, group_id=poll.group_id, ending=ending))
+    if poll.purpose:
+        binding_polls.carry_out(call, poll.key, ending)
+
+
+def _labels(poll: Poll, tie: PollTie) -> list[Canonical]:
+    return [personnel.recorded_options(poll)[int(pick[1:]) - 1] for pick in tie.pool]
+
+
+def needs(call: Call[Session]) -> Iterable[Need]:
+    """Ties that wait for somebody who facilitates: for sources, or for their numbers."""
+    for tie in ties.waiting_for(call.tx, call.person.id, MOST_NEEDS) if call.person.id else ():
+        poll = polls.find_anywhere(call.tx, tie.poll_key)
+        seat = memberships.latest(call.tx, tie.group_id, call.person.id or 0)
+        if poll and seat and is_party(call.tx, poll, seat.number):
+            continue
+        elsewhere = groups.elsewhere(call.tx, call.group_or_none, tie.group_id)
+        yield draws.to_break(tie, elsewhere)

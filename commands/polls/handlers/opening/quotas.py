@@ -1,0 +1,53 @@
+"""How many polls somebody can ask, so that nobody floods a group with questions."""
+
+from __future__ import annotations
+
+from bot.blocks import button
+from bot.errors import Refusal
+from bot.framework.feature import Call
+from bot.framework.quotas import Budget, must_have_left
+from bot.i18n import Plural, Text
+from commands.polls.handlers.details import MOST_OPEN, open_polls
+from storage.polls import polls
+from storage.session import Session
+
+OPEN = Budget(
+    member=3,
+    new=1,
+    facilitator=25,
+    text=lambda n: Plural(
+        "You have {n} open poll. Wait until it closes, or ask a facilitator.",
+        "You have {n} open polls. Wait until one closes, or ask a facilitator.",
+        n=n,
+    ),
+)
+"""At the same time, planned ones too."""
+POSTED = Budget(
+    member=5,
+    new=1,
+    facilitator=25,
+    kinds=("poll.opened", "poll.scheduled"),
+    text=lambda n: Plural(
+        "You posted {n} poll today. You can post more tomorrow.",
+        "You posted {n} polls today. You can post more tomorrow.",
+        n=n,
+    ),
+)
+
+
+def require_daily_quota(call: Call[Session]) -> None:
+    """Check the only quota that applies to a vote about an office: other polls must not be able to block one."""
+    must_have_left(call, POSTED, button(Text("Show polls"), "poll list", call.group.id))
+
+
+def must_have_poll_left(call: Call[Session]) -> None:
+    """Raises Refusal for somebody who has asked enough, and where the group has."""
+    tx, group_id = call.tx, call.group.id
+    show = button(Text("Show polls"), "poll list", group_id)
+    if len(open_polls(tx, group_id)) >= MOST_OPEN:
+        text = Text(
+            "{n} polls are open in {group}. Wait until one closes.", n=MOST_OPEN, group=call.group.name
+        )
+        raise Refusal(text, buttons=(show,))
+    must_have_left(call, OPEN, show, spent=len(polls.not_over(tx, group_id, call.seat.number)))
+    require_daily_quota(call)

@@ -1,0 +1,346 @@
+"""The poll that somebody asks for: everything is checked before anything is written."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from dataclasses import replace
+from datetime import datetime, timedelta
+from fractions import Fraction
+from typing import Any
+
+from bot.blocks import button
+from bot.errors import Fault, Refusal, Why, in_the_past, malformed
+from bot.framework.feature import Call
+from bot.frozen import frozen
+from bot.i18n import At, Code, Plural, Text, Words, listing
+from bot.i18n.catalog import translate
+from bot.models.charters import Terms
+from bot.parse.urls import bad_link, is_link
+from commands.polls.commands import Open
+from commands.polls.handlers.opening import charter_limits, method_options
+from commands.polls.handlers.opening.charter_limits import Bounds
+from commands.polls.handlers.voting.eligibility import count_office_roll, roll_now
+from commands.polls.rules.item_lists import LONGEST_TEXT, BadParts, PartsFault, PartText, read_parts
+from commands.polls.rules.item_lists import MOST as MOST_PARTS
+from commands.polls.rules.methods import STEPS, Method, Secrecy
+from commands.polls.rules.options import BadOptions, OptionsFault, are_usual, check_options
+from commands.polls.rules.poll_rules import RollSize, Rules, roll_total
+from commands.polls.rules.secrecy import FEW
+from commands.polls.rules.thresholds import BadFraction, Threshold
+from commands.polls.rules.time_slots import moment
+from storage.charters.charters import StoredCharter
+from storage.polls import office_votes
+from storage.polls.office_votes import Roll
+from storage.polls.polls import Poll, to_everybody
+from storage.polls.states import Reasons, State, Visibility
+from storage.polls.text_versions import Asked
+from storage.session import Session
+
+WEEK = timedelta(days=7)
+"""How long a poll is open unless somebody says otherwise, and one with a consequence at least."""
+SHORTEST, LONGEST = timedelta(minutes=1), timedelta(days=400)
+
+
+@frozen(kw_only=True)
+class Draft:
+    """A poll that could be opened: not stored yet, and without its number."""
+
+    poll: Poll
+    roll: tuple[RollSize, ...]
+    bounds: Bounds
+    """The charter in force; its rules bind the poll where it `applies`."""
+    applies: bool
+    parts: tuple[PartText, ...] = ()
+    office_roll: Roll | None = None
+    """The voters, if it is a vote about an office."""
+
+
+def draft(
+    call: Call[Session],
+    command: Open,
+    *,
+    decides: bool = False,
+    charter: StoredCharter | None = None,
+    for_office: bool = False,
+) -> Draft:
+    """Raises Refusal with everything that is wrong with what was asked.
+
+    `decides`: it has a consequence. So it binds, votes alone decide it, and its feature says how a ranking is counted.
+    `charter`: the rules, if not those in force. `for_office`: it has the roll of a vote about an office.
+    """
+    if command.method is Method.NAMES and not decides:
+        elect = button(Text("New election"), "election open", call.group.id)
+        raise Refusal(Text("To ask who stands, begin an election."), buttons=(elect,))
+    faults: list[Fault] = []
+    command = _simplified(call, command, faults)
+    bounds = charter_limits.bounds_of(call.tx, call.group.id, command.kind, faults, charter)
+    if decides and command.rule:
+        bounds = replace(bounds, terms=replace(bounds.terms, counting="", ratio=""))
+    if is_check_in(command):  # It decides nothing, so the rules for decisions do not hold.
+        bounds = replace(bounds, terms=Terms())
+    method = command.method or _usual(bounds, command.options, decides=decides)
+    typed = _typed(method, command) | method_options.rules_of_method(bounds, method, command, faults)
+    base = bounds.rules(method)
+    binding = decides or charter_limits.binds(bounds, method, command, faults)
+    lasting = bounds.lasting(WEEK) if base or decides else WEEK
+    opens_at = command.opens or call.at
+    closes_at = command.closes or opens_at + (max(lasting, WEEK) if decides else lasting)
+    options = stored_answers(call, method, command.options, opens_at, faults)
+    if method is Method.AVAILABILITY and options and not command.closes:
+        closes_at = min(closes_at, _before(moment(options[0]), opens_at, bounds.terms.minimum))
+    faults += _wrong_times(call.at, opens_at, closes_at)
+    if not (command.parts and method is Method.SCORE):
+        faults += wrong_options(method, options)
+    if command.link and not is_link(command.link):
+        faults.append(Fault("link", bad_link()))
+    parts = _parts(command, method, faults)
+    visibility = _visibility(method, bounds.terms.visibility if base else "", secret=command.secret)
+    if visibility is Visibility.SECRET and method.traits.secrecy is Secrecy.NEVER:
+        text = Text("This way of voting is by name. Leave out {secret}.", secret=Code("secret:yes"))
+        faults.append(Fault("secret", text))
+    rules: Rules | None = None
+    if base is not None:
+        if not faults:
+            faults += charter_limits.too_short(bounds, call.at, opens_at, closes_at)
+        faults += charter_limits.wrong_visibility(bounds, visibility)
+        rules = charter_limits.tightened(bounds, base, typed, faults)
+    if faults:
+        raise Refusal(faults[0].text, Why.MALFORMED, tuple(faults))
+    rules = rules or Rules(method, **typed)
+    if decides:
+        rules = replace(rules, declared=False)
+    if visibility is Visibility.SECRET:
+        rules = replace(rules, secret=True, publish=command.publish)
+    roll: tuple[RollSize, ...] = ()
+    office_roll = office_votes.make_roll(call.tx, call.group.id, opens_at, closes_at) if for_office else None
+    if not to_everybody(method):
+        roll = (
+            count_office_roll(call.tx, call.group.id, office_roll)
+            if office_roll
+            else roll_now(call.tx, call.group.id, opens_at, closes_at)
+        )
+        _check_roll(rules, roll, bounds if base else None, binding=binding)
+    poll = Poll(
+        key=call.key(),
+        group_id=call.group.id,
+        number=0,
+        state=State.SCHEDULED,
+        question=command.question,
+        **Asked.of(command),
+        method=method.value,
+        options=options,
+        rules=json.dumps(rules.to_json()),
+        visibility=visibility,
+        binding=binding,
+        is_check_in=is_check_in(command),
+        asked_in=str(call.request.where) if call.request.where.thread else "",
+        reasons=Reasons(bounds.terms.reasons or Reasons.OPTIONAL),
+        opener=call.seat.number,
+        opens_at=opens_at,
+        closes_at=closes_at,
+        parts=len(parts),
+    )
+    return Draft(
+        poll=poll, roll=roll, bounds=bounds, applies=base is not None, parts=parts, office_roll=office_roll
+    )
+
+
+def is_check_in(command: Open) -> bool:
+    """What comes again proposes nothing, unless somebody says that it binds, or names its kind in the rules."""
+    is_proposal = command.binding or command.kind or to_everybody(command.method or "")
+    return command.every is not None and not is_proposal
+
+
+def _parts(command: Open, method: Method, faults: list[Fault]) -> tuple[PartText, ...]:
+    """Each is asked like the whole, so they have its answers."""
+    if not command.parts.strip():
+        return ()
+    if (method.has_options and method is not Method.SCORE) or command.options:
+        text = Text("Parts get yes or no, or points. Leave out your answers, or the parts.")
+        faults.append(Fault("options" if command.options else "method", text))
+    elif command.secret:
+        faults.append(Fault("secret", Text("Parts are voted on by name. Ask a secret question alone.")))
+    try:
+        return read_parts(command.parts)
+    except BadParts as bad:
+        faults.append(Fault("parts", _bad_parts(bad)))
+        return ()
+
+
+def _bad_parts(bad: BadParts) -> Words:
+    match bad.fault:
+        case PartsFault.FEW:
+            return Text("Write at least two parts, one per line.")
+        case PartsFault.MANY:
+            return Text("{most} parts at most. These are {n}.", most=MOST_PARTS, n=int(bad.about))
+        case PartsFault.TWICE:
+            return Text("Two parts have the number {number}. Give each its own.", number=bad.about)
+        case PartsFault.LONG:
+            most = LONGEST_TEXT
+            return Text(
+                "Part {number} is too long. It can have {most} characters.", number=bad.about, most=most
+            )
+
+
+def _simplified(call: Call[Session], command: Open, faults: list[Fault]) -> Open:
+    """Without answers that are the usual ones anyway, and with a quorum that is a share."""
+    if command.method is None and are_usual(command.options):
+        command = replace(command, options=())
+    is_grading = command.parts and command.method is Method.SCORE  # Grades inform, and people decide.
+    if (command.advisory or is_grading) and command.binding is None:
+        command = replace(command, binding=False)
+    if command.quorum is None:
+        return command
+    available = roll_total(roll_now(call.tx, call.group.id, call.at, call.at + WEEK)).available
+    return replace(command, quorum=share_of(command.quorum, available, faults))
+
+
+def stored_answers(
+    call: Call[Session], method: Method, options: tuple[str, ...], opens_at: datetime, faults: list[Fault]
+) -> tuple[str, ...]:
+    """The answers as they are stored: moments, for a search for a meeting time."""
+    if method is Method.AVAILABILITY:
+        return method_options.moments(call, options, opens_at, faults)
+    if method is Method.HUM and not options:  # For it, and then against it.
+        return tuple(translate(answer, call.group.language) for answer in ("Yes", "No"))
+    return options
+
+
+def _check_roll(rules: Rules, roll: Sequence[RollSize], bounds: Bounds | None, *, binding: bool) -> None:
+    """Raises Refusal if these people cannot hold the poll: they are too few, or it could not stay secret. `bounds`: the
+    charter, if it binds the poll."""
+    if not roll_total(roll).seats:
+        raise Refusal(Text("Nobody can vote here yet. Ask people to join: {join}.", join=Code("/join")))
+    if bounds is not None:
+        charter_limits.check_roll(bounds, roll)
+    method_options.check_reach(rules, roll)
+    if binding:
+        _check_secrecy(rules, roll)
+
+
+def _before(meeting: datetime, opens_at: datetime, minimum: timedelta | None) -> datetime:
+    """When a search for a meeting time closes: a day before the first one, or half way to it."""
+    ahead = meeting - opens_at
+    length = max(ahead - timedelta(days=1), ahead / 2, minimum or timedelta())
+    return (opens_at + length).replace(second=0, microsecond=0)
+
+
+def _check_secrecy(rules: Rules, roll: Sequence[RollSize]) -> None:
+    """Raises Refusal if the result would have to say how a small stakeholder group voted. Counting it together with
+    others would be weaker than the rules."""
+    small = any(size.stakeholder and 0 < size.seats < FEW for size in roll)
+    if rules.secret and rules.group_threshold and small:
+        text = Text(
+            "Each stakeholder group must agree, and small ones could not stay secret. A secret poll can only"
+            " advise here."
+        )
+        raise malformed("advisory", text, (Text("Post as advisory"), "yes"))
+
+
+def share_of(wanted: Fraction | int | Threshold, available: int, faults: list[Fault]) -> Fraction | None:
+    """A number of people, or a threshold, as a share of those who can vote."""
+    if isinstance(wanted, Fraction):
+        return wanted
+    needed = wanted if isinstance(wanted, int) else wanted.needed(available)
+    if needed > available > 0:
+        text = Plural(
+            "Only {n} person can vote here now. Choose fewer.",
+            "Only {n} people can vote here now. Choose fewer.",
+            n=available,
+        )
+        faults.append(Fault("quorum", text))
+    return Fraction(needed, available) if needed <= available and available else None
+
+
+def _usual(bounds: Bounds, options: tuple[str, ...], *, decides: bool) -> Method:
+    """The method of a poll when nobody says which. A poll with a consequence is held by a method
+    that decides; where the charter has none, by consent, which asks for more than any of them."""
+    usual = bounds.method(options, decides=decides)
+    if decides and usual is None:
+        return Method.CONSENT
+    return usual or (Method.CHOICE if options else Method.VOTE)
+
+
+def _wrong_times(at: datetime, opens_at: datetime, closes_at: datetime) -> Iterator[Fault]:
+    if opens_at < at:
+        yield Fault("opens", Text("{time} has passed. Leave it out to open now.", time=At(opens_at)))
+    elif opens_at - at > LONGEST:
+        text = Text("A poll opens within {most} days. Choose an earlier time.", most=LONGEST.days)
+        yield Fault("opens", text)
+    if closes_at <= at:
+        yield from in_the_past("closes", closes_at).faults
+        return
+    if closes_at <= opens_at:
+        text = Text("It would close before it opens. Choose a later time than {opens}.", opens=At(opens_at))
+    elif closes_at - opens_at < SHORTEST:
+        text = Text("A poll is open for a minute at least. Choose a later time.")
+    elif closes_at - opens_at > LONGEST:
+        text = Text("A poll is open for {most} days at most. Choose an earlier time.", most=LONGEST.days)
+    else:
+        return
+    yield Fault("closes", text)
+
+
+def wrong_options(method: Method, options: tuple[str, ...]) -> Iterator[Fault]:
+    """Options of gradients are other words for its steps, which keep their places and what they do."""
+    if not options and not method.has_options:
+        return
+    if method is Method.GRADIENTS and len(options) != len(STEPS):
+        text = Text(
+            "Gradients have {steps} steps, from endorsement to veto. Give a word for each, separated by"
+            " {bar}, or leave them out.",
+            steps=len(STEPS),
+            bar=Code("|"),
+        )
+        yield Fault("options", text)
+    elif not method.has_options and method is not Method.GRADIENTS:
+        choice = Code("method:choice")
+        text = Text(
+            "{method} has answers of its own. For yours, use {other}.",
+            method=Code(method.value),
+            other=choice,
+        )
+        yield Fault("options", text)
+    else:
+        try:
+            check_options(options, method.traits.form)
+        except BadOptions as bad:
+            yield Fault("options", _bad_options(bad))
+
+
+def _bad_options(bad: BadOptions) -> Words:
+    labels = listing(*bad.labels)
+    match bad.fault:
+        case OptionsFault.FEW:
+            example = Code(Text('options:"Geneva, Nairobi"'))
+            return Text("A choice needs two answers at least, such as {example}.", example=example)
+        case OptionsFault.BLANK:
+            return Text("One of the answers is empty.")
+        case OptionsFault.TWICE:
+            return Text("These answers read alike: {labels}. Change one of them.", labels=labels)
+        case OptionsFault.MISLEADING:
+            return Text("These answers look like numbers or lists: {labels}. Use other words.", labels=labels)
+
+
+def _visibility(method: Method, usual: str, *, secret: bool | None) -> Visibility:
+    """Who sees what. `usual`: what the rules of the group say. A hum is always secret, and who can come never is."""
+    if secret or method.traits.secrecy is Secrecy.ALWAYS:
+        return Visibility.SECRET
+    if method is Method.AVAILABILITY:
+        return Visibility.OPEN
+    return Visibility(usual or Visibility.AFTER)
+
+
+def _typed(method: Method, command: Open) -> dict[str, Any]:
+    """The rules that any method may take, as they were typed, by name."""
+    shares = {"quorum": command.quorum, "group_quorum": command.group_quorum}
+    values: dict[str, Any] = {name: share for name, share in shares.items() if share is not None}
+    if command.groups and method.traits.decides:
+        values["groups"] = command.groups
+    for name in ("threshold", "group_threshold"):
+        if (typed := getattr(command, name)) and method.takes_threshold:
+            with suppress(BadFraction):  # then that is among the faults
+                values[name] = Threshold.parse(typed, method.base)
+    return values

@@ -1,0 +1,53 @@
+"""The forms for a new question on the web. There is room for the background, and **New** has said what is asked."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Any, Final
+
+from bot.framework.feature import Call
+from bot.i18n import Plural, Text
+from bot.models.interactions import Field, Form, Input
+from commands.polls import commands
+from commands.polls.commands import Asks
+from commands.polls.public_comment import consultations
+from storage.polls import voter_rolls
+from storage.session import Session
+
+_FIRST: Final = ("question", "text", "options", "closes", "parts")
+_FOR_EVERYBODY: Final = {
+    Asks.COMMENTS: (Text("Call for comments"), Text("Question"), Text("Ask everybody")),
+    Asks.SIGNATURES: (Text("Open letter"), Text("Title"), Text("Publish letter")),
+}
+"""The title of the form, the label of its first field, and its button."""
+
+
+def for_page(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
+    """Raises Refusal where everybody is to be asked, and nobody outside can read the group."""
+    fields = {field.name: field for field in form.fields}
+    hint = Text("What people should know first. Paste the text, or a link to it.")
+    background = Field("text", Text("Background"), Input.LONG, most=commands.TEXT)
+    fields["text"] = replace(fields.get("text", background), hint=hint)
+    if "parts" in fields:
+        fields["parts"] = replace(
+            fields["parts"], hint=Text("One per line. An empty line ends a longer one.")
+        )
+    voters = voter_rolls.voters(call.tx, call.group.id).total()
+    title, submit = form.title, Plural("Ask {n} person", "Ask {n} people", n=voters)
+    form = replace(
+        form, title=Text("New question") if form.path == commands.Open.path else title, submit=submit
+    )
+    if (asks := known.get("asks_")) is not None:
+        fields.pop("asks", None)
+    if asks in _FOR_EVERYBODY:
+        consultations.must_reach_them(call)
+        title, label, button = _FOR_EVERYBODY[asks]
+        form = replace(form, title=title, submit=button)
+        if "question" in fields:
+            fields["question"] = replace(fields["question"], label=label, hint=None)
+    if asks is Asks.SIGNATURES:
+        fields["text"] = replace(fields["text"], label=Text("Text"), hint=None)
+        fields.pop("parts", None)
+    first = [fields.pop(name) for name in _FIRST if name in fields]
+    return replace(form, fields=(*first, *fields.values()))

@@ -1,0 +1,318 @@
+"""`/poll show` and `/poll list`. They only read."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+
+from bot.addresses import ChannelRef, MessageRef
+from bot.blocks import Block, Entry, Heading, Paragraph, Quote, Tone
+from bot.dates.timezones import rules_of as rules_of_zone
+from bot.errors import Refusal, not_allowed, not_found
+from bot.framework import visibility
+from bot.framework.buttons import next_page, search_page
+from bot.framework.feature import Call
+from bot.framework.permissions import can_use
+from bot.framework.signature import spec_of
+from bot.i18n import Text, When, verbatim
+from bot.i18n.catalog import day_and_year
+from bot.models.interactions import UNKNOWN_READER, Reply
+from bot.models.members import Stage
+from bot.parse.values import KEY_MARK
+from commands.polls import permissions
+from commands.polls.commands import List, Open, Part, Show
+from commands.polls.handlers.closing import item_report
+from commands.polls.handlers.closing.outcome import outcome_of, outcomes_of
+from commands.polls.handlers.details import details_of, roll_of, rules_of, shows_names, voted
+from commands.polls.handlers.opening.recurring import stop_button
+from commands.polls.handlers.voting import item_votes, reminders, text_version
+from commands.polls.models import CARD, OwnVote
+from commands.polls.public_comment import consultations
+from commands.polls.rules.ballot_export import vote_file
+from commands.polls.rules.methods import OBJECT
+from commands.polls.rules.poll_rules import roll_total
+from commands.polls.views import conflicts, lists, minutes, page
+from commands.polls.views import details as views
+from commands.polls.views.card import vote_buttons
+from commands.polls.views.labels import ask_again
+from storage.engine import outbox
+from storage.groups import groups
+from storage.members import interests
+from storage.polls import alternates, ballots, poll_series, polls, secret_ballots, ties
+from storage.polls.ballots import NamedVote
+from storage.polls.polls import Poll
+from storage.polls.states import OffReason, State, Visibility
+from storage.session import Session
+
+REASONS_SHOWN = 10
+"""In Details; all of them stand beside the votes."""
+PAGE = 25
+"""People on one page."""
+LINKED = ("console", "discord", "slack")
+"""Platforms on which a button can lead to a message. A terminal leaves it out."""
+MOST_IN_FILE = 100_000
+LISTED, ON_PAGE = 10, 50
+"""Polls in one answer, and on a page of the web."""
+
+
+def show(call: Call[Session], command: Show) -> Reply:
+    if command.poll.asks_everybody:
+        return consultations.show(call, command.poll)
+    if call.is_page:
+        return page_of(call, command.poll)
+    blocks = _PARTS[command.part](call, command) if command.part else _details(call, command.poll)
+    reader = call.group.reader if command.part is Part.MINUTES else UNKNOWN_READER
+    return Reply(blocks, reader=reader, window=verbatim(command.poll.question))
+
+
+def can_open_ballot(call: Call[Session], path: str) -> bool:
+    """Return whether a former member asks for the page of an open vote about an office that they can vote in."""
+    if path != Show.path or not call.is_page or call.group_or_none is None or call.person.id is None:
+        return False
+    key = call.request.given.get("poll", "").removeprefix(KEY_MARK)
+    poll = polls.by_key(call.tx, call.group.id, key, call.person.id)
+    return poll is not None and bool(poll.people) and permissions.can_vote(call, poll)
+
+
+def _details(call: Call[Session], poll: Poll) -> tuple[Block, ...]:
+    tx, seen, member = (
+        call.tx,
+        details_of(call.tx, poll, call.group, public=call.is_outside),
+        call.seat_or_none is not None,
+    )
+    named = shows_names(poll) and member
+    reasons = _as_told(tx, poll, ballots.votes_with_reason(tx, poll.id, REASONS_SHOWN)) if named else []
+    keeps = bool(seen.declared or interests.in_general(tx, poll.group_id))
+    again = poll_series.next_planned(tx, poll.id)
+    manage = permissions.menu_buttons(call, poll)
+    if again is not None and permissions.manages(call, poll):
+        manage = (*manage, stop_button(again.group_id, again.key))
+    listed = item_report.listed(call, poll, 1) if poll.parts else ()
+    voting = vote_buttons(poll) if poll.part_of is not None and permissions.can_vote(call, poll) else ()
+    offered = [*views.buttons(seen, named=named, keeps_interests=keeps, is_member=member)]
+    is_unanswered = poll.state == State.CLOSED and seen.outcome and seen.outcome.tone is Tone.OVER
+    can_repeat = again is None and not poll.purpose and can_use(call, spec_of(Open))
+    if is_unanswered and can_repeat and not permissions.manages(call, poll):
+        offered.append(ask_again(poll))  # Those who manage it have that in their menu.
+    return views.shown(
+        seen,
+        own_vote(call, poll),
+        call.registry.within(call, "poll", poll),
+        # Objections stand by themselves, with their answers.
+        reasons=[vote for vote in reasons if vote.choice != OBJECT],
+        offered=offered,
+        manage=manage,
+        card=_card(call, poll),
+        again=again,
+        parts=(*listed, *voting),
+        reminders=reminders.render_counts(call, poll),
+    )
+
+
+def _card(call: Call[Session], poll: Poll) -> MessageRef | None:
+    """Where people discuss the poll: its card here, or in a channel of the group on the same platform."""
+    here, tx = call.request.where, call.tx
+    if here.platform not in LINKED or poll.state != State.OPEN:
+        return None
+    channels = [str(here.home), *groups.homes(tx, poll.group_id)]
+    same = (channel for channel in channels if ChannelRef.parse(channel).platform == here.platform)
+    return next((card for channel in same if (card := outbox.posted_card(tx, CARD, poll.key, channel))), None)
+
+
+def page_of(
+    call: Call[Session], poll: Poll, facts: Sequence[page.Row] = (), decided: Entry | None = None
+) -> Reply:
+    """Its page on the web, or that of the decision that came of it. That has `facts` of its own, and stands in lists as
+    `decided`."""
+    tx = call.tx
+    seen, within = (
+        details_of(tx, poll, call.group, public=call.is_outside),
+        call.registry.within(call, "poll", poll),
+    )
+    ended = decided.at if decided else poll.ended_at
+    earlier = polls.by_id(tx, poll.follows) if poll.follows else None
+    heard = None
+    if earlier is not None and visibility.shows(call, "poll", earlier):
+        heard = page.entry(earlier, outcome_of(tx, earlier, public=call.is_outside))
+    shown = page.PollPage(
+        details=seen,
+        own=own_vote(call, poll),
+        within=within,
+        is_member=call.seat_or_none is not None,
+        mails=call.web is not None and call.web.mails,
+        facts=facts,
+        day=day_and_year(ended.astimezone(rules_of_zone(call.group.zone)), call.reader.language)
+        if ended
+        else "",
+        parts=item_report.on_parts(call, seen) if poll.parts else (),
+        heard=heard,
+        reminders=reminders.render_counts(call, poll),
+        manage=(*permissions.menu_buttons(call, poll), *within.manage),
+    )
+    return Reply(shown.blocks(), entry=decided or page.entry(poll, seen.outcome))
+
+
+def own_vote(call: Call[Session], poll: Poll) -> OwnVote:
+    place, tx = poll.place, call.tx
+    if place is None:
+        aside = None if call.person.id is None else alternates.non_voter(tx, poll.id, call.person.id)
+        if aside is None:
+            return OwnVote(None)
+        return OwnVote(None, recused=aside.off == OffReason.RECUSED, instead=aside.alternate)
+    choice = place.choice
+    if place.voted_secretly:
+        choice = secret_ballots.read_own_choice(tx, poll.id, place.seat_id, call.auth)
+    if choice and poll.parts:
+        choice = item_votes.as_a_whole(tx, poll, place.number, choice)
+    others = alternates.substitutes(tx, poll.id) if place.stands_for else ()
+    stands_for = next((each.name for each in others if each.number == place.number), "")
+    return OwnVote(choice, stands_for=stands_for, changed=text_version.news_of_vote(call, poll))
+
+
+# Parts of it
+
+
+def _voters(call: Call[Session], command: Show) -> tuple[Block, ...]:
+    """The people who can vote. It never tells who has voted."""
+    poll, tx, first = command.poll, call.tx, command.page == 1
+    _must_be_member(call)
+    if poll.state == State.SCHEDULED:
+        raise Refusal(Text("Who can vote is fixed when voting opens, {opens}.", opens=When(poll.opens_at)))
+    rows = ballots.roll_members(tx, poll.id, (command.page - 1) * PAGE, PAGE + 1)
+    stand_for = {each.number: each.name for each in alternates.substitutes(tx, poll.id)}
+    interested, recused = interests.declared(tx, poll.id), alternates.recusals(tx, poll.id) if first else []
+    people = [
+        (
+            each.stakeholder,
+            conflicts.name_with_notes(each, stand_for.get(each.number, ""), each.number in interested),
+        )
+        for each in rows[:PAGE]
+    ]
+    return lists.voters(poll, people, recused, _following(rows, command.page))
+
+
+def _votes(call: Call[Session], command: Show) -> tuple[Block, ...]:
+    poll = command.poll
+    _must_be_member(call)
+    if poll.visibility == Visibility.SECRET:
+        raise not_allowed(Text("This ballot is secret: nobody in the group can see a vote."))
+    if not shows_names(poll) and poll.state == State.WITHDRAWN:
+        raise Refusal(Text("This poll was cancelled."))
+    if not shows_names(poll):
+        raise Refusal(Text("Names are shown after it closes, {closes}.", closes=When(poll.closes_at)))
+    rows = ballots.named_votes(call.tx, poll.id, (command.page - 1) * PAGE, PAGE + 1)
+    return lists.votes(poll, _as_told(call.tx, poll, rows[:PAGE]), _following(rows, command.page))
+
+
+def _as_told(tx: Session, poll: Poll, votes: Sequence[NamedVote]) -> Sequence[NamedVote]:
+    if not poll.parts:
+        return votes
+    return [each._replace(choice=item_votes.as_a_whole(tx, poll, each.number, each.choice)) for each in votes]
+
+
+def _minutes(call: Call[Session], command: Show) -> tuple[Block, ...]:
+    seen = details_of(call.tx, command.poll, call.group, public=call.is_outside)
+    if seen.outcome is None:
+        raise Refusal(Text("There is a text for the minutes when the poll has closed."))
+    return (Quote(minutes.paragraph(seen, seen.outcome), copied=True),)
+
+
+def _file(call: Call[Session], command: Show) -> tuple[Block, ...]:
+    """All votes by ranking or points. Everybody can count them again."""
+    poll, tx = command.poll, call.tx
+    _must_be_member(call)
+    if poll.state != State.CLOSED:
+        raise Refusal(Text("The votes are shown when the poll has closed."))
+    if poll.parts:
+        raise Refusal(Text("There is no file of these votes."))
+    if poll.visibility == Visibility.SECRET:
+        counted = outcome_of(tx, poll).result
+        votes = [("", choice, number) for choice, number in (counted.published if counted else ())]
+    else:
+        cast = ballots.named_votes(tx, poll.id, 0, MOST_IN_FILE)
+        votes = [(vote.name, vote.choice, 1) for vote in cast]
+    tie = ties.of(tx, poll.id)
+    sources = tie.numbers if tie is not None else ()
+    voters = roll_total(roll_of(poll)).seats
+    made = vote_file(poll.short, poll.question, poll.options, rules_of(poll), voters, votes, sources)
+    if made is None:
+        raise Refusal(Text("There is no file of these votes."))
+    return lists.file(poll, made, command.page)
+
+
+def _listed_parts(call: Call[Session], command: Show) -> tuple[Block, ...]:
+    blocks = item_report.listed(call, command.poll, command.page)
+    if not blocks:
+        raise not_found(Text("There are no more parts."))
+    return blocks
+
+
+def _objections(call: Call[Session], command: Show) -> tuple[Block, ...]:
+    blocks = call.registry.records["objection"].within["poll"](call, command.poll).blocks
+    return blocks or (Paragraph(Text("Nobody has objected.")),)
+
+
+_PARTS = {
+    Part.VOTERS: _voters,
+    Part.VOTES: _votes,
+    Part.MINUTES: _minutes,
+    Part.OBJECTIONS: _objections,
+    Part.FILE: _file,
+    Part.PARTS: _listed_parts,
+}
+
+
+def _following(rows: Sequence[object], page: int) -> int | None:
+    """The next page, if there is one. Raises Refusal for a page that is not there."""
+    if not rows and page > 1:
+        raise not_found(Text("There is no page {page}.", page=page))
+    return page + 1 if len(rows) > PAGE else None
+
+
+def _must_be_member(call: Call[Session]) -> None:
+    if call.seat_or_none is None:
+        raise not_allowed(Text("Only members can see names."))
+
+
+# Lists
+
+
+def list_polls(call: Call[Session], command: List) -> Reply:
+    state = command.state.value if command.state else ""
+    group, most = call.group, ON_PAGE if call.is_page else LISTED
+    skip = (command.page - 1) * most
+    matches = polls.listed(
+        call.tx, group.id, command.state, call.person.id, most + 1, skip, command.search, call.begins
+    )
+    following = next_page(
+        Text("Next", context="page"), List.path, group.id, command.page, state=state, search=command.search
+    )
+    more = following if len(matches) > most else None
+    shown = matches[:most]
+    outcomes = outcomes_of(call.tx, shown, public=call.is_outside)
+    if call.is_page:
+        title = Text("Polls of {group}", group=group.name)
+        entries = tuple(page.entry(poll, outcomes.get(poll.id)) for poll in shown)
+        return Reply(search_page(title, "poll list", command.search, entries, more))
+    return Reply(lists.listed(shown, outcomes, group, more))
+
+
+def on_group_page(call: Call[Session]) -> Iterable[Block]:
+    """What is open, the next deadline first. The public reads first what it can answer."""
+    if call.group.stage is Stage.CLOSED:
+        return
+    rows = polls.listed(call.tx, call.group.id, State.OPEN, call.person.id, ON_PAGE, since=call.begins)
+    rows.sort(key=lambda poll: poll.closes_at)
+    asked = [poll for poll in rows if poll.asks_everybody and not poll.purpose and call.is_public]
+    if asked:
+        yield Heading(Text("What do you think?"))
+        yield from (page.invitation(poll) for poll in asked)
+    if others := [poll for poll in rows if poll not in asked]:
+        yield Heading(Text("Being decided") if call.is_public else Text("Also open"))
+    for poll in others:
+        if poll.asks_everybody:
+            yield page.entry(poll)
+        else:
+            yield page.entry(poll, None, voted(call.tx, poll), roll_total(roll_of(poll)).seats)
+    if call.is_public and not rows:
+        yield Heading(Text("Being decided"))
+        yield Paragraph(Text("Nothing is open now. The next poll appears here and in the feed."))

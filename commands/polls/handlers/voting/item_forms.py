@@ -1,0 +1,98 @@
+"""The window in which somebody votes on some parts: a menu for each part, or in a chat the parts for each answer.
+Grades have a menu for each part in a chat, too, page by page."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import replace
+from typing import Final
+
+from bot.engine.forms import MOST_FIELDS, MOST_SUGGESTIONS
+from bot.errors import not_allowed
+from bot.framework.feature import Call
+from bot.i18n import Plural, Text, Words, verbatim
+from bot.models.interactions import Field, Form, Input, Suggestion
+from bot.models.notifications import MAILED
+from bot.parse.tokenizer import join_list
+from commands.polls.handlers.voting.item_votes import must_be_free_to_grade
+from commands.polls.rules.ballots import choices
+from commands.polls.rules.grades import INTEREST
+from commands.polls.rules.item_lists import write_numbers
+from commands.polls.rules.methods import OBJECT, Method
+from commands.polls.rules.poll_rules import read_rules
+from commands.polls.rules.scores import marks_of
+from commands.polls.views import labels
+from commands.polls.views.items import part_label
+from storage.polls import parts, polls
+from storage.polls.polls import Poll
+from storage.session import Session
+
+Answers = list[tuple[str, Words]]
+"""What can be said of a part, with its words."""
+_LONGEST: Final = 500
+"""Characters in which somebody names parts."""
+_LABEL: Final = 38
+"""Characters of a title that Discord shows in a label, beside its number. A longer one stands below it."""
+
+
+def choosing(call: Call[Session], whole: Poll, form: Form, first: int | None) -> Form:
+    """Filled in with their votes. `first`: the place of the first part on a page. None: the first without a grade."""
+    assert whole.place is not None, "it was checked"
+    every, rules = polls.parts(call.tx, whole.id), read_rules(whole.rules)
+    votes = parts.own_votes(call.tx, whole.id, whole.place.seat_id, whole.place.number)
+    conflicted = must_be_free_to_grade(call.tx, whole, whole.place)
+    own = {each.part: each.choice or "" for each in votes if each.part not in conflicted}
+    answers = [(answer, labels.label((), answer)) for answer in choices(rules) if answer != OBJECT]
+    if rules.method is Method.SCORE:
+        own = {
+            part: str(marks_of(Method.SCORE, choice).get("#1", 0)) if choice else ""
+            for part, choice in own.items()
+        }
+        points = [(str(number), Plural("{n} point", "{n} points", n=number)) for number in range(5, -1, -1)]
+        answers = [*points, (INTEREST, Text("I have an interest in it"))]
+    open_parts = [part for part in every if part.part in own]
+    if not open_parts:
+        raise not_allowed(Text("With an interest in a proposal, you do not grade it."))
+    is_chat = call.account.platform != MAILED
+    if is_chat and whole.is_graded and len(open_parts) > MOST_FIELDS:
+        first = first or next((place for place, part in enumerate(open_parts, 1) if not own[part.part]), 1)
+        open_parts = open_parts[min(first, len(open_parts)) - 1 :][:MOST_FIELDS]
+    if is_chat and not whole.is_graded:
+        fields = tuple(_by_answer(open_parts, own, answers))
+    else:
+        fields = tuple(_by_part(open_parts, own, answers, is_chat=is_chat))
+    fault = next((field.fault for field in form.fields if field.name == "choice"), None)
+    fields = (replace(fields[0], fault=fault), *fields[1:])
+    return replace(
+        form,
+        title=Text("Give points") if whole.is_graded else Text("Vote"),
+        question=verbatim(whole.question),
+        fields=fields,
+        faults=(),
+    )
+
+
+def _by_part(
+    every: Iterable[Poll], own: dict[str, str], answers: Answers, *, is_chat: bool
+) -> Iterable[Field]:
+    for part in every:
+        offered = tuple(Suggestion(f"{part.part}={answer}", label) for answer, label in answers)
+        value = f"{part.part}={own[part.part]}" if own[part.part] else ""
+        hint = verbatim(part.question) if is_chat and len(part.question) > _LABEL else None
+        yield Field(
+            f"choice {part.part}", part_label(part), Input.MENU, hint=hint, value=value, choices=offered
+        )
+
+
+def _by_answer(every: list[Poll], own: dict[str, str], answers: Answers) -> Iterable[Field]:
+    numbers = [part.part for part in every]
+    for answer, label in answers[:MOST_FIELDS]:
+        chosen = [number for number in numbers if own[number] == answer]
+        name = f"choice {answer}="
+        if len(every) < MOST_SUGGESTIONS:
+            offered = tuple(Suggestion(part.part, part_label(part)) for part in every)
+            yield Field(name, label, Input.SEVERAL, value=join_list(chosen), choices=offered)
+        else:
+            hint = Text("Numbers of parts, such as 2, 5, 12 to 15.")
+            value = ", ".join(write_numbers(chosen, numbers))
+            yield Field(name, label, Input.TEXT, hint=hint, value=value, most=_LONGEST)

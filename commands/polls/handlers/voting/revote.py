@@ -1,0 +1,48 @@
+"""Where votes were lost, everybody votes again: what is left of the old ones never decides."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+
+from bot.framework.feature import Call, Restored
+from bot.models.interactions import Reply
+from commands.polls.commands import Renew
+from commands.polls.handlers.details import open_polls
+from commands.polls.handlers.opening.editing import stay_open
+from commands.polls.permissions import add_entry
+from storage.account import delivery_log
+from storage.polls import ballots, parts, secret_ballots
+from storage.polls.polls import Poll
+from storage.polls.states import ChangeKind, State, Visibility
+from storage.session import Session
+
+TIME_TO_VOTE = timedelta(days=3)
+"""How long a poll is open from then on, at least."""
+
+
+def restored(call: Call[Session], event: Restored) -> None:
+    """Also a poll that was to close meanwhile: its result is lost, too."""
+    for poll in open_polls(call.tx, call.group.id):
+        renew(call, poll)
+
+
+def renew_unreadable(call: Call[Session], command: Renew) -> Reply:
+    """A timer: nobody can read the votes of a secret poll any more, since its secret is lost."""
+    poll = command.poll
+    if poll.state == State.OPEN and secret_ballots.secret_of(call.tx, poll.id) is None:
+        renew(call, poll)
+    return Reply(())
+
+
+def renew(call: Call[Session], poll: Poll) -> None:
+    tx = call.tx
+    voters = ballots.persons_who_voted(tx, poll.id)
+    until = max(poll.closes_at, call.at.replace(second=0, microsecond=0) + TIME_TO_VOTE)
+    facts = stay_open(call, poll, until) if until > poll.closes_at else {}
+    ballots.clear(tx, poll.id)
+    parts.clear(tx, poll.id)
+    if poll.visibility == Visibility.SECRET:
+        secret_ballots.renew(tx, poll.id, call.key())
+    add_entry(call, poll, "poll.renewed", None, facts, change=ChangeKind.RENEWED)
+    delivery_log.wake_all(tx, voters, call.at, repeat=poll.key)
+    delivery_log.wake_email_members(tx, poll.group_id, call.at)

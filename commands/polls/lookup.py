@@ -1,0 +1,137 @@
+"""How a poll is named, and which polls need somebody now."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Sequence
+from itertools import islice
+
+from bot.blocks import Button
+from bot.errors import not_found
+from bot.framework.commands import Need
+from bot.framework.feature import Call, Suits, passes
+from bot.i18n import Text
+from bot.i18n.translated import in_all_languages
+from bot.models.interactions import Nobody, Reply, Suggestion
+from bot.parse.tokenizer import PART
+from commands.polls.handlers.closing.close import must_be_complete
+from commands.polls.handlers.voting import pending_voters, text_version
+from commands.polls.views import lists
+from storage.db.normalize import folded
+from storage.groups import groups
+from storage.members import memberships
+from storage.polls import office_votes, participation, polls
+from storage.polls.polls import Poll
+from storage.polls.states import State
+from storage.session import Session
+
+SUGGESTED = 25
+_SHORT = rf"(?i)(?:p[-\s]?)?([0-9]{{1,9}})((?:{PART})?)"
+
+
+def find(call: Call[Session], typed: str, is_key: bool) -> Poll:
+    """A poll of this group, with the caller's place on its roll and their vote, in one query. A timer finds those of
+    all groups."""
+    found = None
+    if call.request.who is Nobody.CLOCK:
+        found = polls.find_and_lock(call.tx, typed)
+    elif is_key:
+        found = polls.by_key(call.tx, call.group.id, typed, call.person.id)
+    elif match := re.fullmatch(_SHORT, typed.strip()):
+        found = polls.by_number(call.tx, call.group.id, int(match[1]), call.person.id, match[2][1:])
+    if found is None:
+        text = Text("There is no poll “{typed}” in this group.", typed=typed)
+        show = Button(Text("Show polls"), "poll list")
+        raise not_found(Text("That poll is not in this group.") if is_key else text, show)
+    return found
+
+
+def suggest(call: Call[Session], typed: str, suits: Suits) -> Sequence[Suggestion]:
+    """Open polls first, of these the ones that the reader has not voted on, then the newest."""
+    if call.group_or_none is None:
+        return ()
+    wanted = folded(typed)
+    match = re.fullmatch(_SHORT, wanted.rstrip("."))
+    if match and "." in wanted:  # The parts of this one.
+        whole = polls.by_number(call.tx, call.group.id, int(match[1]), None)
+        parts = polls.parts(call.tx, whole.id, call.person.id) if whole else ()
+        named = (part for part in parts if f"{part.part}.".startswith(f"{match[2]}."[1:]) and suits(part))
+        return [Suggestion(part.short, lists.label(part)) for part in islice(named, SUGGESTED)]
+    # An open one may be older than the newest.
+    by_id = {
+        poll.id: poll
+        for state in (State.OPEN, None)
+        for poll in polls.listed(call.tx, call.group.id, state, call.person.id, 4 * SUGGESTED)
+    }
+    fitting = [
+        poll
+        for poll in by_id.values()
+        if not wanted
+        or (match and str(poll.number).startswith(match[1]))
+        or poll.short.casefold().startswith(wanted)
+        or any(wanted in folded(question) for question in in_all_languages(poll.question))
+    ]
+    fitting = [poll for poll in fitting if suits(poll)]
+    fitting.sort(key=lambda poll: (poll.state != State.OPEN, poll.voted or poll.place is None, -poll.number))
+    return [Suggestion(poll.short, lists.label(poll)) for poll in fitting[:SUGGESTED]]
+
+
+def needs(call: Call[Session]) -> Iterable[Need]:
+    """Open polls that wait for this person's vote, in all their groups, the first to close first. Then those
+    that they asked for and can close, because everybody has voted."""
+    waiting, asked = _to_vote_on(call, also_edited=True)
+    for poll, elsewhere in waiting:
+        assert poll.place is not None, "a place on the roll"
+        by = _name(call, poll, poll.place.entered_by) if poll.voted else ""
+        stands_for, changed = _name(call, poll, poll.place.stands_for), text_version.news_of_vote(call, poll)
+        if changed or by or not poll.voted:
+            yield lists.need(poll, elsewhere, entered_by=by, stands_for=stands_for, changed=changed)
+    incomplete = {poll.id for poll, _ in waiting if not poll.voted}
+    for poll in asked:
+        can_extend = not poll.extended and not office_votes.is_about_office(poll)
+        if poll.late and can_extend and call.at < poll.closes_at:
+            yield lists.came_late(poll, groups.elsewhere(call.tx, call.group_or_none, poll.group_id))
+        if (
+            call.at < poll.closes_at
+            and poll.id not in incomplete
+            and pending_voters.is_complete(call.tx, poll, call.at)  # In a large group it tells sooner.
+            and passes(must_be_complete, call, poll)
+        ):
+            yield lists.complete(poll, groups.elsewhere(call.tx, call.group_or_none, poll.group_id))
+
+
+def _name(call: Call[Session], poll: Poll, number: int) -> str:
+    seat = memberships.by_number(call.tx, poll.group_id, number) if number else None
+    return seat.name if seat else ""
+
+
+def _to_vote_on(
+    call: Call[Session], *, also_edited: bool = False
+) -> tuple[list[tuple[Poll, str]], list[Poll]]:
+    """Polls on which the person has not voted, or somebody entered their vote: then they can look if it is right. Each
+    with the name of its group, if that is another one than here. And the polls that they asked for.
+    `also_edited`: also those where their vote counts, though a text has changed."""
+    if call.person.id is None:
+        return [], []
+    on_roll, asked = polls.open_for(call.tx, call.person.id)
+    objected = participation.objected_to(call.tx, call.person.id) if on_roll else ()
+    waiting = [
+        (poll, groups.elsewhere(call.tx, call.group_or_none, poll.group_id))
+        for poll in on_roll
+        if (not poll.voted or (poll.place and poll.place.entered_by) or (also_edited and _is_edited(poll)))
+        and call.at < poll.closes_at
+        and poll.id not in objected
+    ]
+    return waiting, asked
+
+
+def _is_edited(poll: Poll) -> bool:
+    return poll.corrected_at is not None or (poll.place is not None and poll.place.changed_seq > 0)
+
+
+def polls_to_vote_on(call: Call[Session]) -> Reply:
+    """What `/vote` alone shows."""
+    group = (("group", str(call.group.id)),) if call.group_or_none else ()
+    return Reply(
+        tuple(lists.to_vote_on(_to_vote_on(call)[0], Button(Text("Show polls"), "poll list", group)))
+    )

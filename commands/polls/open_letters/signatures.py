@@ -1,0 +1,278 @@
+"""Letters that everybody can sign. After an edit, all who signed are asked again."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from dataclasses import replace
+from enum import StrEnum
+from typing import Annotated, Any
+
+from bot.errors import Refusal, WindowNeeded, malformed, must_differ
+from bot.framework.commands import Choice, Line, Need, Right
+from bot.framework.feature import Call
+from bot.framework.quotas import Budget, must_have_left, today
+from bot.framework.undo import ended, undo_step
+from bot.i18n import Text, verbatim
+from bot.models.interactions import Form, Reply
+from bot.rendering.phrases import marked
+from commands.polls.commands import OfPoll, Read
+from commands.polls.handlers.voting import text_version
+from commands.polls.models import CARD
+from commands.polls.open_letters.domains import own_domain
+from commands.polls.permissions import must_be_open, not_yet
+from commands.polls.public_comment import guests
+from commands.polls.rules.methods import Method
+from commands.polls.views import open_letter as views
+from commands.polls.views.confirmations import with_question
+from storage import audit
+from storage.account import change_notices, notifications
+from storage.db.normalize import folded
+from storage.engine import outbox
+from storage.members import memberships
+from storage.polls import polls, signatures
+from storage.polls.polls import Poll
+from storage.polls.signatures import SignatureRow
+from storage.session import Session
+
+
+class For(StrEnum):
+    """For whom somebody signs."""
+
+    ORGANISATION = "organisation"
+    MYSELF = "myself"
+    NOBODY = "nobody"
+    """They take their signature back."""
+
+
+class Sign(OfPoll):
+    path = "poll sign"
+    about = Text("Sign a letter, for your organisation or yourself")
+    title, submit = Text("Sign"), Text("Sign")
+    right = Right.ANYONE
+    form = ("whom", "organisation")
+    example = Text('/poll sign P-1 organisation "Harbour Co-op"')
+
+    whom: Annotated[
+        For | None,
+        Choice(
+            about=Text("organisation, myself, or nobody to take it back"),
+            label=Text("For whom?"),
+            of=For,
+            labels=((For.ORGANISATION, Text("My organisation")), (For.MYSELF, Text("Myself"))),
+            also=(
+                (For.ORGANISATION, "organization, org, my organization"),
+                (
+                    For.MYSELF,
+                    (
+                        "me, just me, for me, moi, personally, personal, personal capacity, my personal capacity,"
+                        " individual, individually"
+                    ),
+                ),
+                (For.NOBODY, "none, take back, personne"),
+            ),
+        ),
+    ] = None
+    organisation: Annotated[
+        str,
+        Line(
+            about=Text("its name"),
+            label=Text("Name of the organisation"),
+            hint=Text("This name, or your own, is public at once."),
+            most=100,
+        ),
+    ] = ""
+    read: Read = ""
+
+
+class Strike(OfPoll):
+    path = "poll strike"
+    ends = True
+    about = Text("Remove a signature from a letter, and say why")
+    title, submit = Text("Remove signature"), Text("Remove")
+    right = Right.FACILITATOR
+    example = Text('/poll strike P-1 "Harbour Co-op" "It does not exist"')
+
+    name: Annotated[
+        str, Line(about=Text("the organisation or person"), label=Text("Whose signature?"), most=100)
+    ]
+    reason: Annotated[
+        str, Line(about=Text("why"), label=Text("Why?"), hint=Text("Everybody can read the reason."))
+    ]
+
+
+class Confirm(OfPoll):
+    path = "poll confirm"
+    about = Text("Confirm that an organisation signed a letter")
+    title, submit = Text("Confirm signature"), Text("Confirm")
+    right = Right.FACILITATOR
+    example = Text('/poll confirm P-1 "Harbour Co-op"')
+
+    organisation: Annotated[
+        str,
+        Line(
+            about=Text("its name"),
+            label=Text("Name of the organisation"),
+            hint=Text("Ask them first. Your name stands beside it."),
+            most=100,
+        ),
+    ]
+
+
+SIGNED = Budget(
+    member=20,
+    new=10,
+    facilitator=100,
+    text=lambda n: Text("You signed {n} times today. You can sign more tomorrow.", n=n),
+)
+"""Also who changes their signature again and again: each time stays in the record."""
+
+
+def may_sign(call: Call[Session], poll: Poll) -> None:
+    """Raises Refusal for what is no letter, or is not open."""
+    if poll.method == Method.NAMES:
+        raise not_yet(poll)
+    if poll.method != Method.SIGNATURES:
+        raise Refusal(Text("This is no letter. Nobody signs it."))
+    must_be_open(poll, call.at)
+
+
+def window(call: Call[Session], known: Mapping[str, Any], form: Form) -> Form:
+    poll: Poll | None = known.get("poll")
+    if poll is None:
+        return form
+    may_sign(call, poll)
+    _must_be_current(call, poll, known.get("read", ""))
+    fields = tuple(
+        replace(field, required=field.name == "whom") for field in form.fields if field.name != "poll"
+    )
+    given = tuple((field.name, field.value) for field in form.fields if field.name == "poll")
+    letter = Text("{letter}", letter=poll.question)
+    return text_version.pinned(replace(form, question=letter, fields=fields, kept=(*form.kept, *given)), poll)
+
+
+def _must_be_current(call: Call[Session], poll: Poll, digest: str) -> None:
+    if not text_version.is_current(call, poll, digest):
+        raise views.has_changed(poll)
+
+
+def sign(call: Call[Session], command: Sign) -> Reply:
+    """Everybody once. Signing again changes for whom."""
+    tx, poll = call.tx, command.poll
+    may_sign(call, poll)
+    guests.must_be_welcome(call)
+    number = guests.own_number(call)
+    command = _as_meant(command)
+    earlier = signatures.of_participant(tx, poll.id, number or 0)
+    before = earlier.model_dump() if earlier else None  # Signing again changes the row.
+    if command.whom is For.NOBODY:
+        if number is None or before is None:
+            return Reply.of(Text("You have not signed this letter, so you need not take it back."))
+        signatures.take_back(tx, poll.id, number)
+        audit.note(call, "poll.unsigned", poll, by=number)
+        outbox.refresh_cards(tx, CARD, poll.key)
+        return Reply(
+            views.unsigned(before["organisation"], undo_step(call, Sign, poll=poll.key, signatures=[before]))
+        )
+    _must_be_current(call, poll, command.read)
+    seat = memberships.last_of(tx, poll.group_id, number) if number else None
+    signed, *_ = tx.done(poll.group_id, seat, ("poll.signed",), today(call), call.at) if seat else (0,)
+    must_have_left(call, SIGNED, spent=signed)
+    organisation = guests.without_links(call, command.organisation)
+    named = " ".join(organisation.split()) if command.whom is For.ORGANISATION else ""
+    if command.whom is For.ORGANISATION and not named and earlier:  # They sign again.
+        named = earlier.organisation
+    if command.whom is For.ORGANISATION and not named:
+        raise malformed("organisation", Text("Please write the name of your organisation."))
+    number = guests.take_part(call)
+    address = call.request.known.mail or (call.web.address_of(tx, call.account) if call.web else "")
+    domain = own_domain(folded(named), address)
+    digest = poll.digests.of_voter(text_version.languages(call))
+    if before is not None:  # An address of the organisation may confirm it.
+        was = before["organisation"], before["digest"], before["domain"]
+        must_differ(was, (named, digest, domain or before["domain"]))
+    signatures.sign(tx, poll.group_id, poll.id, number, (named, folded(named)), digest, call.at, domain)
+    audit.note(call, "poll.signed", poll, {"digest": poll.digest}, by=number, organisation=named)
+    outbox.refresh_cards(tx, CARD, poll.key)
+    blocks = views.signed(poll, named, is_confirmed=signatures.is_confirmed(tx, poll.id, folded(named)))
+    blocks = blocks if command.read == poll.digest else with_question(poll, blocks)
+    if before is None or before["folded"] == folded(named):
+        return Reply(blocks)
+    undo = undo_step(call, Sign, poll=poll.key, signatures=[before])
+    return Reply((*blocks, *views.replaced(before["organisation"], undo)))
+
+
+def _as_meant(command: Sign) -> Sign:
+    """A name alone is that of an organisation. Raises WindowNeeded where nothing says for whom."""
+    if not command.organisation and command.whom is None:
+        raise WindowNeeded(Sign.path)
+    return replace(command, whom=command.whom or For.ORGANISATION)
+
+
+def restore(call: Call[Session], before: Mapping[str, Any]) -> Reply:
+    """**Undo**: the signatures are as they were, also what was confirmed. Who has left or was erased stays out."""
+    tx, poll = call.tx, polls.find_anywhere(call.tx, before["poll"])
+    assert poll is not None, "a poll is never deleted"
+    if "seq" in before:
+        change_notices.take_back(tx, poll.group_id, before["seq"], call.at)
+    else:
+        may_sign(call, poll)
+    for each in before["signatures"]:
+        has_signed_again = "seq" in before and signatures.of_participant(tx, poll.id, each["participant"])
+        if not has_signed_again and notifications.person_of(tx, poll.group_id, each["participant"]):
+            tx.merge(SignatureRow.model_validate(each))
+    facts = {
+        "participants": [each["participant"] for each in before["signatures"]],
+        "struck": before.get("seq", 0),
+    }
+    audit.note(call, "poll.signature-restored", poll, facts)
+    outbox.refresh_cards(tx, CARD, poll.key)
+    return Reply.of(Text("The signature is on the letter again."))
+
+
+def may_strike(call: Call[Session], poll: Poll) -> None:
+    if poll.method != Method.SIGNATURES:
+        raise Refusal(Text("This is no letter. Nobody signs it."))
+
+
+def strike(call: Call[Session], command: Strike) -> Reply:
+    """A facilitator removes spam. The record keeps whose it was, and why."""
+    tx, poll = call.tx, command.poll
+    may_strike(call, poll)
+    signed = signatures.signed_as(tx, poll.id, folded(" ".join(command.name.split())))
+    if not signed:
+        raise malformed("name", Text("“{name}” has not signed this letter.", name=command.name))
+    before = [tx.get_one(SignatureRow, (poll.id, number)).model_dump() for number in signed]
+    for number in signed:
+        signatures.take_back(tx, poll.id, number)
+    seq = audit.note(call, "poll.struck", poll, {"participants": [*signed]}, reason=command.reason)
+    outbox.refresh_cards(tx, CARD, poll.key)
+    change_notices.tell(call, seq, poll.question, notifications.persons_of(tx, poll.group_id, signed))
+    undo = undo_step(call, Strike, poll=poll.key, seq=seq, signatures=before)
+    return Reply(ended(Text("Signature removed:"), verbatim(command.name), command.reason, undo))
+
+
+def confirm(call: Call[Session], command: Confirm) -> Reply:
+    """A facilitator knows that the organisation does sign, and says so with their name."""
+    tx, poll, name = call.tx, command.poll, command.organisation
+    may_strike(call, poll)
+    signed = signatures.list_for_organisation(tx, poll.id, folded(name))
+    if not signed:
+        raise malformed("organisation", Text("“{name}” has not signed this letter.", name=name))
+    must_differ({bool(each.confirmed_by) for each in signed}, {not call.is_undo})
+    for each in signed:
+        each.confirmed_by = 0 if call.is_undo else call.seat.number
+    audit.note(call, "poll.unconfirmed" if call.is_undo else "poll.confirmed", poll, organisation=name)
+    outbox.refresh_cards(tx, CARD, poll.key)
+    return (
+        Reply.of(marked(name, Text("not confirmed"))) if call.is_undo else Reply(views.confirmed(poll, name))
+    )
+
+
+def needs(call: Call[Session]) -> Iterable[Need]:
+    """Letters that were edited after this person had signed them."""
+    for letter in signatures.to_sign_again(call.tx, call.person.id) if call.person.id is not None else ():
+        poll = polls.find_anywhere(call.tx, letter.poll_key)
+        assert poll is not None, "a poll is never deleted"
+        counts = poll.digests.counts(letter.digest)
+        changed = text_version.what_changed(call, poll, letter.changed_seq, counts=counts)
+        yield views.to_sign_again(poll, letter.organisation, changed, counts=counts)

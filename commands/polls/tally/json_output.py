@@ -1,0 +1,71 @@
+"""A count for programs: names, whole numbers, and exact fractions as text.
+
+    {"rule": "irv", "winners": ["Ana"], "tied": [], "seats": 1, "ballots": 12, "rounds": [...], "ties": [...],
+     "ranking": [["Ana"], ["Ben", "Cas"]], "carried": null, "notes": [...]}
+
+`winners` stand in the order of election. Where a tie is unbroken, `tied` names those who share the seats that are left:
+they are not among the winners. Options without a name are numbers from 1. Votes that are not whole are texts:
+"20.33316" or "61/3".
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import fields, is_dataclass
+from fractions import Fraction
+from typing import Any, Final
+
+from bot.i18n import Plural, Text
+from bot.models.interactions import Reader
+from bot.rendering.formatter import PlainMarkup, write
+from commands.polls.tally.elections import Election, Option
+from commands.polls.tally.outcomes import Number, Outcome
+
+_PLACES: Final = 9
+
+
+def as_data(election: Election, rule: str, outcome: Outcome) -> dict[str, Any]:
+    """What `json.dumps` can write."""
+    data = {
+        "rule": rule,
+        "title": election.title,
+        "winners": tuple(option for option in outcome.winners if option not in outcome.tied),
+        "tied": outcome.tied,
+        "carried": outcome.carried,
+        "seats": election.seats,
+        "ballots": sum(election.ballots.values()),
+        "rounds": outcome.rounds,
+        "ties": outcome.ties,
+        "ranking": outcome.ranking,
+        "notes": outcome.notes,
+    }
+    return {name: _written(value, election.options) for name, value in data.items()}
+
+
+def number(value: Number) -> int | str:
+    """A whole number, an exact decimal number with up to nine places, or a fraction."""
+    scaled = value * 10**_PLACES
+    if value.denominator == 1:
+        return value.numerator
+    if scaled.denominator != 1:
+        return str(value)
+    whole, places = divmod(abs(scaled.numerator), 10**_PLACES)
+    return f"{'-' if value < 0 else ''}{whole}.{places:0{_PLACES}}".rstrip("0")
+
+
+def _written(value: Any, names: Sequence[str | int]) -> Any:
+    match value:
+        case Option():
+            return names[value]
+        case Fraction():
+            return number(value)
+        case Text() | Plural():
+            return write(value, Reader(), PlainMarkup())
+        case tuple():
+            return [_written(each, names) for each in value]
+        case Mapping():
+            return {str(_written(key, names)): _written(each, names) for key, each in value.items()}
+        case _ if is_dataclass(value):
+            return {field.name: _written(getattr(value, field.name), names) for field in fields(value)}
+        case _:
+            return value

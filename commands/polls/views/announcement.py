@@ -1,0 +1,79 @@
+"""The lines that tell a channel what became of a question, or remind it of one."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from typing import NamedTuple
+
+from bot.addresses import MessageRef
+from bot.blocks import Block, Buttons, Paragraph, State
+from bot.i18n import Link, Plural, Text, When, Words, verbatim
+from commands.polls.models import Outcome
+from commands.polls.rules.poll_rules import read_rules
+from commands.polls.views.card import SILENCE
+from commands.polls.views.labels import button, sentences
+from storage.polls.polls import Poll
+
+
+class Announced(NamedTuple):
+    """`card`: where the question stands in this channel, if it does."""
+
+    poll: Poll
+    outcome: Outcome
+    card: MessageRef | None
+
+
+def in_chat(announced: Sequence[Announced]) -> tuple[Block, ...]:
+    """One line for each. It leads to the card, which has the rest."""
+    return tuple(map(_line, announced))
+
+
+def on_list(announced: Sequence[Announced]) -> Iterator[Block]:
+    """On a mailing list no card is edited, so the post has it all."""
+    for poll, outcome, _ in announced:
+        yield _line(Announced(poll, outcome, None))
+        if not outcome.stands_alone:
+            yield Paragraph(outcome.text)
+        if outcome.why:
+            yield outcome.why
+        yield Buttons((button(poll, Text("Details"), "poll show"),))
+
+
+def notification(announced: Sequence[Announced]) -> Words:
+    """The line for phones."""
+    poll, outcome, _ = announced[0]
+    line = outcome.headline(_title(poll))
+    if len(announced) == 1:
+        return line
+    return Plural(
+        "{line} And {n} more poll closed.",
+        "{line} And {n} more polls closed.",
+        n=len(announced) - 1,
+        line=line,
+    )
+
+
+def _line(announced: Announced) -> State:
+    poll, outcome, card = announced
+    if outcome.stands_alone:
+        more = (Text("{question}", question=Link(poll.short, card)),) if card else ()
+        return replace(outcome.line, text=sentences(outcome.text, *more))
+    return State(Text("{word}:", word=outcome.word), _linked(poll, card), outcome.tone)
+
+
+def reminder(poll: Poll, card: MessageRef | None) -> tuple[Block, ...]:
+    """People vote on the card, so it has no buttons."""
+    closes = State(Text("Closes {closes}:", closes=When(poll.closes_at)), _linked(poll, card))
+    return (closes, Paragraph(SILENCE)) if read_rules(poll.rules).assents else (closes,)
+
+
+def _linked(poll: Poll, card: MessageRef | None) -> Words:
+    return Text("{question}", question=Link(_title(poll), card)) if card else _title(poll)
+
+
+def _title(poll: Poll) -> Words:
+    """The title of a part says little by itself."""
+    return (
+        Text("{part} {title}", part=poll.short, title=poll.question) if poll.part else verbatim(poll.question)
+    )

@@ -1,0 +1,339 @@
+"""What polls answer to the person who votes, or who looks after a poll."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+from datetime import datetime
+from functools import lru_cache
+
+from bot import blocks
+from bot.blocks import Block, Button, Buttons, Heading, Paragraph, Small, State
+from bot.errors import Refusal, Why
+from bot.framework import buttons
+from bot.i18n import At, Bold, Plural, Text, Usual, When, Words, verbatim
+from bot.i18n.translated import composed
+from bot.models.interactions import Reply
+from bot.rendering import phrases
+from bot.rendering.role_labels import capital
+from commands.polls.models import Details
+from commands.polls.rules.methods import ABSTAIN, OBJECT, Method
+from commands.polls.rules.options import BadChoice, ChoiceFault
+from commands.polls.rules.rankings import tiers_of
+from commands.polls.rules.scores import NONE
+from commands.polls.views import draws, labels
+from commands.polls.views.card import ASKS, times_before_close, vote_buttons
+from commands.polls.views.labels import button
+from storage.members.role_mappings import Mark
+from storage.polls.polls import Poll, PollBase, SharedPoll
+from storage.polls.states import Visibility
+
+_WINDOW = 5
+"""Places that are ranked in one window."""
+_MOST_ROLES = 4
+"""Buttons to speak for another role."""
+
+
+# To the one who votes
+
+
+@lru_cache(maxsize=256)  # It is made once for all who vote alike.
+def voted(
+    poll: SharedPoll,
+    choice: str,
+    before: str,
+    reason: str = "",
+    twice: str = "",
+    objection: Words | None = None,
+    speaks: str = "",
+) -> Reply:
+    """Repeats the vote. `before`: what they had voted; `twice`: an answer that stood twice in their ranking;
+    `objection`: what becomes of the objection of this vote; `speaks`: the stakeholder group for which a role lets them
+    vote."""
+    back = take_back(poll)
+    if choice == OBJECT and objection is not None:
+        withdraw = Buttons((replace(back, label=Text("Withdraw")),))
+        return Reply((Paragraph(objection), withdraw), brief=brief(poll, choice), otherwise=back)
+    lines = [labels.sentences(_vote(poll, choice, before, speaks), *labels.names_follow(poll, bool(before)))]
+    if twice:
+        lines.append(_stood_twice(poll, choice, twice))
+    if reason and choice != before:
+        lines.append(phrases.saved(reason))
+    if objection is not None:
+        lines.append(objection)
+    blocks = (*map(Paragraph, lines), *_changing(poll, choice, reason=reason))
+    return Reply(blocks, brief=brief(poll, choice), otherwise=back)
+
+
+def entered(poll: Poll, name: str, choice: str, *, has_address: bool) -> tuple[Block, ...]:
+    """To a facilitator who entered a vote for somebody. `has_address`: I can write to them."""
+    saved_vote = Text("Vote of {name}: {choice}.", name=name, choice=Bold(vote_in_words(poll, choice)))
+    if not has_address:
+        return Paragraph(saved_vote), Paragraph(
+            Text("{name} has no address here, so I cannot tell them.", name=name)
+        )
+    can_change = Text(
+        "{name} is told, and can change it until {closes}.", name=name, closes=At(poll.closes_at)
+    )
+    return Paragraph(saved_vote), Paragraph(can_change)
+
+
+def saved(reason: str) -> tuple[Block, ...]:
+    return (Paragraph(phrases.saved(reason)),) if reason else ()
+
+
+def voted_secretly(poll: Poll, choice: str) -> tuple[Block, ...]:
+    """Without a `choice` it is not told: such an answer can be kept."""
+    if not choice:
+        return (Paragraph(Text("Your secret vote is counted.")),)
+    text = Text("Your secret vote is counted: {choice}.", choice=Bold(vote_in_words(poll, choice)))
+    return (Paragraph(text), *_changing(poll, choice, reason=""))
+
+
+def brief(poll: PollBase, choice: str) -> Words:
+    """What is left of the poll in the daily message."""
+    if poll.visibility == Visibility.SECRET:
+        return Text("Your secret vote is counted: {question}", question=poll.question)
+    return Text(
+        "You voted {choice}: {question}", choice=Bold(vote_in_words(poll, choice)), question=poll.question
+    )
+
+
+_GIVEN = {
+    Method.APPROVAL: Text("Your answers:"),
+    Method.RANKED: Text("Your order:"),
+    Method.SCORE: Text("Your points:"),
+    Method.AVAILABILITY: Text("Your times:"),
+}
+
+
+def _vote(poll: PollBase, choice: str, before: str, speaks: str = "") -> Words:
+    answer, until = Bold(vote_in_words(poll, choice)), At(poll.closes_at)
+    if choice == before:
+        return Text("Your vote is already {choice}.", choice=answer)
+    if poll.method in _GIVEN and choice != ABSTAIN:
+        given = _GIVEN[Method(poll.method)]
+        return Text(
+            "{given} {choice}\nYou can change it until {closes}.", given=given, choice=answer, closes=until
+        )
+    if before:
+        return Text("Changed: you now vote {choice}.", choice=answer)
+    if speaks:
+        return Text(
+            "You voted {choice}. You represent: {stakeholder}. You can change it until {closes}.",
+            choice=answer,
+            stakeholder=speaks,
+            closes=until,
+        )
+    return Text("You voted {choice}. You can change it until {closes}.", choice=answer, closes=until)
+
+
+def vote_in_words(poll: PollBase, choice: str) -> Words:
+    """ "yes", "1. Nairobi 2. Geneva", "Rural access 5 and Prices 3"."""
+    if choice == NONE and poll.method == Method.AVAILABILITY:
+        return Text("none suits you")
+    if poll.method != Method.RANKED or choice == ABSTAIN or ">" not in choice:
+        return labels.choice(poll.options, choice)
+    return verbatim(composed(lambda labels: _places(labels, choice), poll.options))
+
+
+def _places(options: Sequence[str], choice: str) -> str:
+    places = (" = ".join(options[at] for at in tier) for tier in tiers_of(choice))
+    return " ".join(f"{number}. {place}" for number, place in enumerate(places, 1))
+
+
+def _stood_twice(poll: PollBase, choice: str, twice: str) -> Words:
+    answer, place = labels.choice(poll.options, twice), choice.split(">").index(twice)
+    return Text("{answer} stood twice. It is number {n}.", answer=answer, n=place + 1)
+
+
+def _changing(poll: PollBase, choice: str, *, reason: str) -> tuple[Block, ...]:
+    """What one can do with a vote that is given: change it, where that takes a window, and say why."""
+    buttons: list[Button] = []
+    if poll.method in ASKS:
+        buttons.append(labels.vote_button(poll, Text("Change")))
+    if poll.method == Method.RANKED and choice != ABSTAIN:
+        ranked = choice.count(">") + 1
+        if _WINDOW <= ranked < len(poll.options):
+            buttons.append(labels.vote_button(poll, Text("Rank more"), place=str(ranked + 1)))
+    if not reason and poll.visibility != Visibility.SECRET:
+        buttons.append(add_reason(poll))
+    return (Buttons(tuple(buttons)),) if buttons else ()
+
+
+def speak_for(group_id: int, roles: Sequence[Mark]) -> Buttons:
+    """For somebody who has several roles of the group."""
+    return Buttons(
+        tuple(
+            blocks.button(
+                Text("{stakeholder}", stakeholder=Usual(capital(role.stakeholder))),
+                "member join",
+                group_id,
+                stakeholder=str(role.stakeholder_id),
+            )
+            for role in roles[:_MOST_ROLES]
+        )
+    )
+
+
+def add_reason(poll: PollBase) -> Button:
+    """Leaves the vote as it is."""
+    return labels.vote_button(poll, Text("Add reason"), choice="=", window="yes")
+
+
+def take_back(poll: PollBase) -> Button:
+    return button(poll, Text("Take my vote back"), "poll vote", choice="-")
+
+
+def taken_back(poll: Poll, objection: Words | None = None) -> tuple[Block, ...]:
+    text = Text("Your vote is taken back. You can vote again until {closes}.", closes=At(poll.closes_at))
+    return (Paragraph(text), *((Paragraph(objection),) if objection else ()))
+
+
+def with_question(poll: PollBase, answer: Sequence[Block]) -> tuple[Block, ...]:
+    """The answer to a vote, and below it what the vote was for."""
+    return (*answer, Small(verbatim(poll.question)))
+
+
+def asked_anew(poll: Poll, changed: Sequence[Words]) -> tuple[Block, ...]:
+    """To somebody who answered an earlier text. `changed`: what was edited since they voted, if they have."""
+    return (
+        Heading(verbatim(poll.question)),
+        Paragraph(phrases.lines(_anew(poll), *changed)),
+        *vote_buttons(poll),
+    )
+
+
+def has_changed(poll: Poll) -> Refusal:
+    """The same, in place of a window."""
+    text = phrases.lines(Text("{question}", question=Bold(poll.question)), _anew(poll))
+    return Refusal(
+        text,
+        Why.CONFLICT,
+        buttons=(button(poll, Text("Details"), "poll show"), labels.vote_button(poll, Text("Vote"))),
+    )
+
+
+def _anew(poll: Poll) -> Words:
+    if poll.unconfirmed:
+        return Text("The question changed after you voted. Please vote again.")
+    return Text("The question has just changed. Please vote on this one.")
+
+
+def explain_invalid_choice(poll: Poll, bad: BadChoice) -> Words:
+    """Explain why a text is not a vote. For a secret ballot the text is not repeated."""
+    candidates = labels.answers(poll.options, bad.candidates)
+    match bad.fault:
+        case ChoiceFault.AMBIGUOUS:
+            return Text("This could mean {candidates}. Which one?", candidates=candidates)
+        case ChoiceFault.SEVERAL:
+            return Text("Choose one answer only.")
+        case ChoiceFault.TWICE:
+            return Text("You name {candidates} twice. Name each answer once.", candidates=candidates)
+        case ChoiceFault.MARK:
+            return Text("Give each answer one of these: {marks}.", marks=candidates)
+        case ChoiceFault.EMPTY | ChoiceFault.UNKNOWN:
+            pass
+    text = Text("This is not an answer here. Choose from {candidates}.", candidates=candidates)
+    return quote_invalid_vote(poll, bad.typed, text)
+
+
+def quote_invalid_vote(poll: Poll, typed: str, explanation: Words) -> Words:
+    """Put what was typed in front of an explanation, unless the poll is secret."""
+    if poll.visibility == Visibility.SECRET or not typed.strip():
+        return explanation
+    return labels.sentences(Text("You wrote: “{text}”", text=typed[:100]), explanation)
+
+
+# To the one who looks after a poll
+
+
+def ended(details: Details) -> tuple[Block, ...]:
+    """To the person who closed it, or broke its tie."""
+    assert details.outcome is not None, "a poll that is over"
+    return details.outcome.line, *draws.notes(details)
+
+
+def withdrawn(
+    poll: Poll, reason: str, *, undone: bool, can_reopen: bool = True, objections: int = 0
+) -> tuple[Block, ...]:
+    """`objections`: so many are open against a part."""
+    if undone:
+        return (State(Text("Undone:"), verbatim(poll.question)),)
+    undo = buttons.undo("poll reopen", *labels.button(poll, Text("Undo"), "poll reopen").values)
+    cancelled = State(Text("Cancelled:"), verbatim(poll.question)), *saved(reason)
+    if not can_reopen:
+        return cancelled
+    if poll.part_of is None:
+        return *cancelled, Buttons((*undo, labels.ask_again(poll)))
+    told: list[Words] = [Text("The other parts go on.")]
+    if objections:
+        told.append(
+            Plural(
+                "{n} objection to it stays on the record, and needs no answer.",
+                "{n} objections to it stay on the record, and need no answer.",
+                n=objections,
+            )
+        )
+    return *cancelled, Paragraph(labels.sentences(*told)), Buttons(undo)
+
+
+def reopened(poll: Poll) -> tuple[Block, ...]:
+    return (State(Text("Open again:", context="done"), verbatim(poll.question)),)
+
+
+def amended(new: Words) -> Block:
+    return State(Text("Changed:"), new)
+
+
+def after_edit(poll: Poll, asked: int, counted: int, *, kept: bool = False) -> tuple[Block, ...]:
+    """So many people are `asked` again, and the votes or signatures of so many are `counted`: they are `kept`, or their
+    text is back."""
+    told: list[Words] = []
+    if asked and poll.method == Method.SIGNATURES:
+        told.append(
+            Plural("{n} person who signed is asked again.", "{n} people who signed are asked again.", n=asked)
+        )
+    elif asked:
+        told.append(
+            Plural(
+                "{n} person who voted is asked to vote again.",
+                "{n} people who voted are asked to vote again.",
+                n=asked,
+            )
+        )
+    if counted and kept:
+        told.append(
+            Plural(
+                "{n} person has answered. That stays, and they are told.",
+                "{n} people have answered. That stays, and they are told.",
+                n=counted,
+            )
+        )
+    elif counted:
+        told.append(
+            Plural(
+                "{n} person answered this text before. That counts again.",
+                "{n} people answered this text before. That counts again.",
+                n=counted,
+            )
+        )
+    return (Paragraph(labels.sentences(*told)),) if told else ()
+
+
+def extended(poll: Poll, until: datetime, reason: str) -> tuple[Block, ...]:
+    warning = map(Paragraph, times_before_close(poll, until))
+    return (
+        State(Text("New date:"), Text("{until}.", until=At(until))),
+        Paragraph(verbatim(poll.question)),
+        *saved(reason),
+        *warning,
+    )
+
+
+def reminded_before(last: datetime, again: datetime) -> Words:
+    return Text(
+        "The channel was reminded {last}. You can remind it again {again}.",
+        last=When(last),
+        again=When(again),
+    )

@@ -1,0 +1,84 @@
+"""Conflicts of interest: who gave up a vote, who declared an interest, who votes for whom, who looks after a poll."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+
+from bot.blocks import Block, Facts, Paragraph, State
+from bot.i18n import Plural, Text, Words, listing, verbatim
+from commands.polls.models import Details, OwnVote
+from commands.polls.views import labels
+from storage.polls.alternates import Recusal
+from storage.polls.ballots import RollMember
+from storage.polls.states import OffReason
+
+# In Details
+
+
+def own_place(own: OwnVote) -> Words | None:
+    """The reader's place among those who can vote, where it is not simply their own."""
+    if own.recused and own.instead:
+        return Text("You gave up your vote on this. {name} votes for you.", name=own.instead)
+    if own.recused:
+        return Text("You gave up your vote on this.")
+    if own.instead:
+        return Text("You are away, so {name} votes for you. You can still vote.", name=own.instead)
+    return Text("You vote for {name}.", name=own.stands_for) if own.stands_for else None
+
+
+def summary(details: Details) -> Iterable[Block]:
+    """What everybody may know, in one paragraph."""
+    sentences: list[Words] = []
+    if n := details.recused:
+        sentences.append(Plural("{n} person gave up their vote.", "{n} people gave up their vote.", n=n))
+    if n := details.left:
+        sentences.append(Plural("{n} member left during the vote.", "{n} members left during the vote.", n=n))
+    if n := details.declared:
+        sentences.append(Plural("{n} person declared an interest.", "{n} people declared an interest.", n=n))
+    for giver, taker in details.handed:
+        sentences.append(Text("{giver} handed it over to {taker}.", giver=giver, taker=taker))
+    if sentences:
+        yield Paragraph(labels.sentences(*sentences))
+
+
+# Among those who can vote
+
+
+def name_with_notes(person: RollMember, stands_for: str, interested: bool) -> Words:
+    """A name, with what there is to know about its place. `stands_for`: for whom they vote."""
+    notes: list[Words] = []
+    if person.off == OffReason.RECUSED:
+        notes.append(Text("gave up the vote"))
+    elif person.off in (OffReason.GONE, OffReason.LEFT):
+        notes.append(Text("left the channel"))
+    elif not person.available:
+        notes.append(Text("away"))
+    if stands_for:
+        notes.append(Text("for {name}", name=stands_for))
+    if interested:
+        notes.append(Text("declared an interest"))
+    name = verbatim(person.name)
+    return Text("{name} ({notes})", name=name, notes=listing(*notes)) if notes else name
+
+
+def recusals(recused: Sequence[Recusal]) -> Iterable[Block]:
+    if recused:
+        yield Paragraph(Text("Who gave up their vote, and why:"))
+        yield Facts(tuple((verbatim(each.name), verbatim(each.reason or "–")) for each in recused))
+
+
+# Answers
+
+
+def recused(*, objection: Words | None, alternate: str) -> tuple[Block, ...]:
+    """To somebody who gave up their vote. It is not told whether they had voted: answers are kept."""
+    sentences: list[Words] = [Text("You gave up your vote on this. What you had voted does not count.")]
+    if objection:
+        sentences.append(objection)
+    if alternate:
+        sentences.append(Text("{name} votes for you.", name=alternate))
+    return tuple(map(Paragraph, sentences))
+
+
+def handed_over(question: str, name: str) -> tuple[Block, ...]:
+    return (State(Text("Handed over to {name}:", name=name), verbatim(question)),)

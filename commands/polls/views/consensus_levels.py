@@ -1,0 +1,36 @@
+"""Outcomes that people declare, in the words of their rules."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from bot.i18n import Text, Words, verbatim
+from bot.i18n.input_words import meanings
+from bot.rendering.role_labels import capital
+
+_OUTCOMES: Mapping[str, Text] = {
+    "consensus": Text("Consensus"),
+    "rough consensus": Text("Rough consensus"),
+    "no rough consensus": Text("No rough consensus"),
+    "strong support": Text("Strong support"),
+    "no consensus": Text("No consensus"),
+    "full consensus": Text("Full consensus"),
+    "strong support but significant opposition": Text("Strong support but significant opposition"),
+    "divergence": Text("Divergence"),
+    "minority view": Text("Minority view"),
+    "unanimity": Text("Unanimity"),
+    "dissent": Text("Dissent"),
+    "adopted": Text("Adopted"),
+    "not adopted": Text("Not adopted"),
+}
+
+
+def outcome_name(outcome: str) -> Words:
+    """An outcome in the reader's language; one of the group's own as it stands in its rules."""
+    return _OUTCOMES.get(outcome) or verbatim(capital(outcome))
+
+
+def called(outcome: str) -> frozenset[str]:
+    """What an outcome is called in our languages, in small letters."""
+    known = _OUTCOMES.get(outcome)
+    return meanings(known.source) if known else frozenset()

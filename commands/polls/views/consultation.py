@@ -1,0 +1,170 @@
+"""What a question to everybody looks like: its card, its details, and its page."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+
+from bot.blocks import Block, Breakdown, Button, Buttons, Facts, Heading, Paragraph, Quote, Small, State, Tone
+from bot.framework.buttons import form, menu, undo
+from bot.framework.feature import RelatedDetails
+from bot.i18n import At, Bold, Plural, Text, When, Words, verbatim
+from bot.models.members import Group
+from bot.rendering.phrases import lines, sentence, who
+from commands.polls.models import Details
+from commands.polls.rules.methods import Method
+from commands.polls.views import elections, labels, open_letter
+from commands.polls.views.details import labelled
+from commands.polls.views.labels import button
+from commands.polls.views.translations import in_each_language
+from storage.objections.comments import Heard
+from storage.polls.polls import Poll
+from storage.polls.states import State as Stage
+
+
+def card(details: Details, page: str) -> tuple[Block, ...]:
+    """`page`: its address on the web."""
+    poll, heard = details.poll, details.heard
+    read = (button(poll, Text("Read comments"), "objection list"),) if heard and heard.comments else ()
+    buttons = Buttons((*_ways_to_answer(poll), *read, button(poll, Text("Details"), "poll show")))
+    heading = Heading(verbatim(poll.question))
+    small = *((Text("On the web: {page}.", page=page),) if page else ()), labels.asked_by(details.opener)
+    if poll.state != Stage.OPEN:
+        return heading, *_standing(details), buttons, Small(labels.sentences(*small), poll.short)
+    grey = Small(labels.sentences(_until(details), *small), poll.short, Tone.OPEN)
+    return heading, Paragraph(_invites(details)), buttons, grey
+
+
+def notification(poll: Poll) -> Words:
+    """The line for phones."""
+    if poll.method == Method.NAMES:
+        return elections.notification(poll)
+    question, closes = sentence(poll.question), When(poll.closes_at)
+    if _is_letter(poll):
+        return Text("{question} Sign by {closes}.", question=question, closes=closes)
+    return Text("{question} Comment by {closes}.", question=question, closes=closes)
+
+
+def _is_letter(poll: Poll) -> bool:
+    return poll.method == Method.SIGNATURES
+
+
+def _ways_to_answer(poll: Poll) -> tuple[Button, ...]:
+    if poll.state != Stage.OPEN:
+        return ()
+    if poll.method == Method.NAMES:
+        return (elections.stand_button(poll),)
+    if _is_letter(poll):
+        return (open_letter.sign_button(poll),)
+    return (button(poll, Text("Comment"), "objection raise", kind="comment"),)
+
+
+def _standing(details: Details) -> Iterable[Block]:
+    """How long people can answer, and how many did."""
+    poll = details.poll
+    if details.outcome is not None:
+        yield details.outcome.line
+    elif poll.state == Stage.SCHEDULED:
+        yield State(None, _planned(poll), Tone.OPEN)
+    else:
+        yield State(None, lines(_invites(details), _until(details)), Tone.OPEN)
+
+
+def _invites(details: Details) -> Words:
+    poll = details.poll
+    if poll.method == Method.NAMES:
+        return elections.who_stands(details.candidates)
+    can = Text("Everybody can sign.") if _is_letter(poll) else Text("Everybody can comment.")
+    return Text("{everybody} You need not join.", everybody=Bold(can))
+
+
+def _until(details: Details) -> Words:
+    return labels.sentences(Text("Closes {closes}.", closes=When(details.poll.closes_at)), *_counted(details))
+
+
+def _planned(poll: Poll) -> Words:
+    if _is_letter(poll):
+        return Text("Everybody can sign from {opens}.", opens=At(poll.opens_at))
+    return Text("Everybody can comment from {opens}.", opens=At(poll.opens_at))
+
+
+def _counted(details: Details) -> tuple[Words, ...]:
+    heard = details.heard
+    if details.poll.method == Method.NAMES:
+        return (elections.THEN,)
+    if details.signed is not None:
+        return (open_letter.how_many(details.signed),)
+    if heard is None or not heard.comments:
+        return ()
+    return (
+        Plural(
+            "{n} comment, {answered} answered.",
+            "{n} comments, {answered} answered.",
+            n=heard.comments,
+            answered=heard.answered,
+        ),
+    )
+
+
+def shown(
+    details: Details,
+    parts: Iterable[Poll],
+    signatories: Iterable[Block],
+    within: RelatedDetails,
+    manage: Sequence[Button],
+    group: Group | None = None,
+) -> tuple[Block, ...]:
+    """`signatories`: of a letter; `within`: the comments; `manage`: what those can do who look after it. `group`: on
+    its page everybody can comment on each part."""
+    poll = details.poll
+    blocks: list[Block] = [Heading(verbatim(poll.question)), *_standing(details)]
+    if details.outcome and details.outcome.why:
+        blocks.append(details.outcome.why)
+    ended = ((Text("Closed"), Text("{at}", at=At(poll.closes_at))),) if details.is_over else ()
+    blocks.append(Facts(((Text("Asked by"), who(details.opener)), *ended, *labelled(poll))))
+    if poll.text:
+        blocks.append(Quote(verbatim(poll.text)))
+    if poll.translations:
+        blocks.append(in_each_language(poll, whole=group is not None))
+    blocks += (_part(part, group) for part in parts)
+    blocks += _opinions(details.heard) if details.heard else signatories
+    blocks += within.blocks
+    if within.buttons:
+        blocks.append(Buttons(within.buttons))
+    if manage:
+        blocks.append(menu(Text("Manage this call"), manage))
+    return tuple(blocks)
+
+
+def _part(part: Poll, group: Group | None) -> Paragraph:
+    title = Bold(Text("{number} {title}", number=part.part, title=part.question))
+    texts: list[Words] = [verbatim(part.text)] if part.text else []
+    if group is not None:
+        given = {"poll": part.short.partition(".")[0], "part": part.part, "kind": "comment"}
+        comment = form(Text("Comment"), group.address, "objection raise", **given)
+        texts.append(Text("{comment}", comment=comment))
+    return Paragraph(lines(Text("{title}", title=title), *texts))
+
+
+def _opinions(heard: Heard) -> Iterable[Block]:
+    """A hundred people who say the same have one argument."""
+    if not heard.good + heard.changes + heard.not_good:
+        return
+    rows = (
+        (Text("Good as it is"), heard.good),
+        (Text("Good with changes"), heard.changes),
+        (Text("Not good"), heard.not_good),
+    )
+    yield Breakdown((Text("comments"),), tuple((label, (number,)) for label, number in rows))
+    yield Paragraph(Text("Comments are not votes."))
+
+
+def posted(poll: Poll) -> tuple[Block, ...]:
+    """To the one who asked."""
+    until: Words = Text("Everybody can comment until {closes}.", closes=At(poll.closes_at))
+    if poll.state == Stage.SCHEDULED:
+        until = _planned(poll)
+    elif _is_letter(poll):
+        until = Text("Everybody can sign until {closes}.", closes=At(poll.closes_at))
+    undoing = undo("poll withdraw", ("group", str(poll.group_id)), ("poll", poll.key))
+    buttons = (*undoing, button(poll, Text("Edit"), "poll amend", window="yes"))
+    return State(Text("Posted:"), verbatim(poll.question)), Paragraph(until), Buttons(buttons)

@@ -1,0 +1,249 @@
+"""How a poll passes, in plain words."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from dataclasses import replace
+from fractions import Fraction
+
+from bot.i18n import Plural, Text, Usual, Words, listing
+from bot.models.charter_values import FEWEST, Turnout, lasting
+from commands.polls.rules.houses import HouseWay
+from commands.polls.rules.methods import OBJECT, Method
+from commands.polls.rules.poll_rules import Counting, RollSize, Rules, roll_total, votes_needed
+from commands.polls.rules.quorum import Needed
+from commands.polls.rules.secrecy import how_many_joined
+from commands.polls.rules.thresholds import MAJORITY, Base, Threshold
+from commands.polls.tally.debian import quorum_of
+
+_COUNTING = {
+    Counting.IRV: Text("Instant run-off: the last answer drops out, until one has more than half."),
+    Counting.SCHULZE: Text("Schulze method: each answer is compared with each other one."),
+}
+
+
+def what_decides(rules: Rules) -> list[Words]:
+    """What decides, in whole sentences; without who must vote."""
+    sentences = _method(rules)
+    if rules.group_threshold and not _each_group(rules):
+        share = threshold_words(rules.group_threshold)
+        sentences.append(Text("Needed in each stakeholder group, too: {share}.", share=share))
+    if rules.least > 1:  # Else “Somebody must agree.” is said already.
+        sentences.append(
+            Plural("At least {n} person must agree.", "At least {n} people must agree.", n=rules.least)
+        )
+    if rules.most_against < 1:
+        sentences.append(Text("At most {share} may vote against it.", share=rules.most_against))
+    if rules.cap:
+        sentences.append(
+            Plural(
+                "Only {n} vote of each organisation counts.",
+                "Only {n} votes of each organisation count.",
+                n=rules.cap,
+            )
+        )
+    return sentences
+
+
+def abstaining(rules: Rules) -> tuple[Words, ...]:
+    """What abstaining does in a vote."""
+    if rules.method is not Method.VOTE or rules.threshold is None or rules.no_abstaining:
+        return ()
+    match rules.threshold.of:
+        case Base.VOTING:
+            return (Text("Abstaining does not count."),)
+        case Base.CAST:
+            return (Text("Abstaining counts as no."),)
+        case Base.ROLL:
+            return (Text("Abstaining or not voting counts as no."),)
+
+
+def participation(rules: Rules, roll: Sequence[RollSize], deciding: int = 0) -> list[Words]:
+    """Who must vote, in the numbers that this roll makes of the rules. `deciding`: how many votes decide as things
+    stand. That is more where some do not help, such as those of new members."""
+    sentences: list[Words] = []
+    least = 0
+    if rules.groups:
+        here = sum(1 for size in roll if size.stakeholder and size.seats) or rules.groups
+        least = min(rules.groups, here)
+        sentences.append(Plural("At least {n} group must vote.", "At least {n} groups must vote.", n=least))
+    needed = max(votes_needed(rules.quorum, roll_total(roll).available), rules.turnout, deciding)
+    if needed > max(least, 1):  # Without any vote nothing passes anyway.
+        sentences.append(Plural("At least {n} person must vote.", "At least {n} people must vote.", n=needed))
+    if rules.counting is Counting.DEBIAN:
+        few = quorum_of(roll_total(roll).seats)
+        sentences.append(
+            Plural(
+                "At least {n} person must prefer it to the last answer.",
+                "At least {n} people must prefer it to the last answer.",
+                n=few,
+            )
+        )
+    if rules.group_quorum:
+        share = rules.group_quorum
+        sentences.append(Text("Votes needed in each stakeholder group: {share}.", share=share))
+    return sentences
+
+
+def turnout_words(turnout: Turnout, method: str, number: Needed) -> Words:
+    """How many must vote for a decision, before there is a poll. `number`: for the group as it is now."""
+    if turnout.few and number.later == number.at_once:
+        return Plural("{n} member must vote.", "{n} members must vote.", n=turnout.few)
+    half = turnout.share == Fraction(1, 2)
+    share = (
+        Text("Half of the members must vote.")
+        if half
+        else Text("{share} of the members must vote.", share=turnout.share)
+    )
+    if turnout.after is None:
+        return share
+    time, enough = lasting(turnout.after), turnout.few or max(FEWEST, number.later)
+    if number.later == 1 and not turnout.few and OBJECT in Method(method).traits.stops:
+        few: Words = Text("After {time}, one besides the person who asked is enough.", time=time)
+    else:
+        few = Plural("After {time}, {n} is enough.", "After {time}, {n} are enough.", n=enough, time=time)
+    return Text("{said} {sentence}", said=share, sentence=few)
+
+
+def counted_as_one(rules: Rules, roll: Sequence[RollSize]) -> tuple[Words, ...]:
+    """Which stakeholder groups have one say in a secret poll, because they are small."""
+    if not rules.secret or not rules.group_threshold:
+        return ()
+    sizes = sorted((size for size in roll if size.stakeholder and size.seats), key=lambda size: size.seats)
+    small = [size.stakeholder for size in sizes[: how_many_joined([size.seats for size in sizes])]]
+    return (counted_together(small),) if len(small) > 1 else ()
+
+
+def counted_together(groups: Iterable[str]) -> Words:
+    names = listing(*map(Usual, groups))
+    return Text("{groups} are counted together. Else one could guess how somebody voted.", groups=names)
+
+
+def _each_group(rules: Rules) -> bool:
+    """Whether a majority is asked in total and in each stakeholder group."""
+    return rules.method is Method.VOTE and rules.threshold == rules.group_threshold == MAJORITY
+
+
+def _method(rules: Rules) -> list[Words]:
+    needed: list[Words] = []
+    if rules.threshold:
+        needed.append(Text("Needed to pass: {share}.", share=threshold_words(rules.threshold)))
+    match rules.method:
+        case Method.VOTE if _each_group(rules):
+            return [Text("More yes than no, in total and in each stakeholder group that votes.")]
+        case Method.VOTE if rules.threshold == MAJORITY:
+            return [Text("More yes than no.")]
+        case Method.VOTE:
+            return needed
+        case Method.APPROVAL if rules.confirms:
+            each = Text(
+                "Each candidate is decided separately. A ballot that leaves a name out counts against it."
+            )
+            return [each, *_method(replace(rules, method=Method.VOTE, confirms=False))]
+        case Method.CHOICE | Method.APPROVAL:
+            return [Text("The answer with the most votes wins."), *needed]
+        case Method.SCORE:
+            return [Text("The answer with the most points wins.")]
+        case Method.GRADIENTS:
+            return [Text("1, 2, 3 and 6 support it, 4 abstains. One veto (8) blocks it."), *needed]
+        case Method.FIST:
+            return [Text("Everybody who votes must show 3 fingers or more."), *needed]
+        case Method.ROUGH:
+            return [Text("A facilitator looks at how objections were answered, and declares the outcome.")]
+        case Method.HUM:
+            return [Text("A hum decides nothing. A facilitator declares the outcome.")]
+        case Method.HOUSES:
+            ways = _ways(rules.houses)
+            return [Text("Each stakeholder group is a house. Needed to pass: {ways}.", ways=ways)]
+        case Method.AVAILABILITY:
+            return [Text("I suggest the time that suits most people, and fewest at night.")]
+        case Method.RANKED:
+            return _ranked(rules)
+        case _ if rules.declared:
+            weighs = Text("A facilitator looks at how objections were answered, and declares the outcome.")
+            return [weighs, *_silence(rules), *needed]
+        case _ if OBJECT in rules.method.traits.stops:
+            return [Text("One open objection blocks it."), *_silence(rules), *needed]
+        case _:
+            raise AssertionError(rules.method)
+
+
+def _silence(rules: Rules) -> tuple[Words, ...]:
+    if rules.assents:
+        return (Text("Members who do not reply count as agreeing."),)
+    return () if rules.threshold else (Text("Somebody must agree."),)
+
+
+def _ranked(rules: Rules) -> list[Words]:
+    match rules.counting:
+        case Counting.DEBIAN:
+            clearly = (
+                Text("It must be preferred to the last answer by {ratio} to 1.", ratio=rules.ratio)
+                if rules.ratio > 1
+                else Text("It must be preferred to the last answer.")
+            )
+            return [Text("Counted by the rules of Debian."), clearly]
+        case Counting.SCOTTISH_STV:
+            return [
+                Plural(
+                    "{n} answer wins, by single transferable vote.",
+                    "{n} answers win, by single transferable vote.",
+                    n=rules.places,
+                )
+            ]
+        case Counting.IRV | Counting.SCHULZE:
+            return [_COUNTING[rules.counting]]
+        case None:
+            raise AssertionError(rules)
+
+
+def _ways(ways: Sequence[HouseWay]) -> Words:
+    """The ways to carry a motion: "more than 1/3 of each house, or more than 2/3 of one house"."""
+    text, *others = map(_way, ways)
+    for other in others:
+        text = Text("{way}, or {other}", way=text, other=other)
+    return text
+
+
+def _way(way: HouseWay) -> Words:
+    if way.one.of is not Base.ROLL:
+        return Text("{share}, in each house", share=threshold_words(way.one))
+    share = way.one.fraction
+    if way.each:
+        more = Text("more than {share} of each house", share=share)
+        return more if way.one.strict else Text("{share} of each house", share=share)
+    more = Text("more than {share} of one house", share=share)
+    one = more if way.one.strict else Text("{share} of one house", share=share)
+    return one if way.others is None else Text("{parts}", parts=listing(one, _of_the_other(way.others)))
+
+
+def _of_the_other(threshold: Threshold) -> Words:
+    share = threshold.fraction
+    more = Text("more than {share} of the other house", share=share)
+    return more if threshold.strict else Text("{share} of the other house", share=share)
+
+
+def threshold_words(threshold: Threshold) -> Words:
+    """How much is enough: "a majority", "at least 2/3 of all votes"."""
+    share, strict, everything = threshold.fraction, threshold.strict, threshold.fraction == 1
+    match threshold.of:
+        case Base.VOTING if threshold == MAJORITY:
+            return Text("a majority")
+        case Base.VOTING if everything:
+            return Text("nobody against")
+        case Base.VOTING if strict:
+            return Text("more than {share} of the votes for or against", share=share)
+        case Base.VOTING:
+            return Text("{share} of the votes for or against", share=share)
+        case Base.CAST if everything:
+            return Text("all votes")
+        case Base.CAST if strict:
+            return Text("more than {share} of all votes", share=share)
+        case Base.CAST:
+            return Text("{share} of all votes", share=share)
+        case Base.ROLL if everything:
+            return Text("everybody who can vote")
+        case Base.ROLL if strict:
+            return Text("more than {share} of everybody who can vote", share=share)
+        case Base.ROLL:
+            return Text("{share} of everybody who can vote", share=share)

@@ -1,0 +1,51 @@
+"""The text for the minutes: one paragraph, in the language of the group."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from bot.i18n import Date, Text, Words
+from bot.rendering import phrases
+from bot.rendering.role_labels import capital
+from commands.polls.models import Details, Outcome
+from commands.polls.rules.methods import NO, YES, Method
+from commands.polls.rules.results import Result
+from commands.polls.rules.thresholds import MAJORITY
+from commands.polls.views import draws, labels
+from commands.polls.views.decision_rule import counted_together, what_decides
+from storage.polls.states import State
+
+
+def paragraph(details: Details, outcome: Outcome) -> Words:
+    poll, result = details.poll, outcome.result
+    on = Text("{poll}, {date}.", poll=poll.short, date=Date(poll.ended_at or poll.closes_at))
+    asked = Text("The group was asked: “{question}”", question=phrases.sentence(poll.question))
+    texts = [on, asked, outcome.full]
+    if result is not None and poll.state == State.CLOSED:
+        if not result.overall.withheld:
+            texts.append(
+                Text("{voted} of {seats} members voted.", voted=details.turnout, seats=details.seats)
+            )
+        texts += *_rule(details, result), *draws.minutes(details)
+    if why := outcome.why:
+        texts.append(Text("{name} wrote: “{text}”", name=why.by or Text("Somebody"), text=why.text))
+    return labels.sentences(*texts)
+
+
+def _rule(details: Details, result: Result) -> Iterator[Words]:
+    """What was asked besides a simple majority, and where that was missed."""
+    rules = details.rules
+    if rules.group_threshold == rules.threshold == MAJORITY and rules.method is Method.VOTE:
+        yield Text("A majority in each stakeholder group that voted was needed.")
+        if rules.secret and (small := [line.stakeholder for line in result.lines if line.withheld]):
+            yield counted_together(name for name in small if name)
+    elif rules.group_threshold or rules.threshold not in (None, MAJORITY):
+        yield from what_decides(rules)
+    for line in result.lines:
+        if line.enough is False and line.voted and not line.withheld and result.method is Method.VOTE:
+            yield Text(
+                "{group}. Yes: {yes}. No: {no}.",
+                group=labels.stakeholder(capital(line.stakeholder or "")),
+                yes=line.count(YES),
+                no=line.count(NO),
+            )

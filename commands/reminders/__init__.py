@@ -1,0 +1,35 @@
+"""Reminders that people set: for themselves, or for their group."""
+
+from __future__ import annotations
+
+from bot.framework.feature import Feature, Handler, Lookup, MembersRemoved, Message, Overview
+from bot.i18n import Text
+from commands.reminders import commands, handlers, lookup
+from storage import reminders
+from storage.session import Session
+
+feature = Feature[Session](
+    name="reminder",
+    about=Text("reminders: for you or the group"),
+    commands=(
+        Handler(commands.Add, handlers.add, {"instead": handlers.may_cancel}, window=handlers.window),
+        Handler(commands.List, handlers.list_reminders),
+        Handler(commands.Snooze, handlers.snooze, undo=handlers.restore),
+        Handler(commands.Done, handlers.done),
+        Handler(commands.Cancel, handlers.cancel, {"reminder": handlers.may_cancel}, undo=handlers.restore),
+        Handler(commands.Strike, handlers.fire),
+    ),
+    records=(
+        Lookup(
+            "reminder",
+            lookup.find,
+            lookup.suggest,
+            letter="N",
+            which=Text("Which reminder do you mean?"),
+        ),
+    ),
+    messages=(Message(handlers.MESSAGE, handlers.render_message),),
+    on={MembersRemoved: handlers.members_removed},
+    overview=Overview(waits=(handlers.list_needs,), sought=(reminders.own(),)),
+    entries={"reminder.added": Text("Reminder set"), "reminder.cancelled": Text("Reminder stopped")},
+)

@@ -1,0 +1,127 @@
+"""The commands about reminders, as people type them."""
+
+from datetime import datetime
+from enum import StrEnum
+from typing import Annotated
+
+from bot.dates import Purpose
+from bot.framework.commands import Choice, Command, Line, Menu, Moment, Record, Right, Scope, Syntax
+from bot.i18n import Text
+from storage.reminders import Reminder
+
+
+class To(StrEnum):
+    ME = "me"
+    GROUP = "group"
+
+
+_reminder = Record("reminder", about=Text("which reminder, such as N-1"))
+
+
+_to = Choice(
+    about=Text("you, or everybody in the group's channel"),
+    label=Text("Who?"),
+    of=To,
+    labels=((To.ME, Text("Only me")), (To.GROUP, Text("Everybody in this channel"))),
+    also=(
+        (To.ME, "myself"),
+        (
+            To.GROUP,
+            (
+                "all, all members, everybody, everyone, @everyone, @here, @channel, us, here, channel, team, home,"
+                " us all, all of us, all the members"
+            ),
+        ),
+    ),
+    syntax=Syntax.PEOPLE,
+)
+
+
+class Add(Command):
+    path = "reminder add"
+    also = ("remind me to:me",)
+    short = "remind"
+    title, submit = Text("New reminder"), Text("Remind")
+    about = Text("Remind yourself or the group")
+    right = Right.SEATED
+    scope = Scope.OWN
+    sentences = ("to:me {when} to {text}", "to:me to {text} {when}")
+    form = ("text", "when", "to")
+    example = Text('/reminder add "Send the agenda" "every tuesday 14:00" to:group')
+
+    text: Annotated[str, Line(about=Text("what about"), label=Text("What about?"))]
+    when: Annotated[
+        str,
+        Line(
+            about=Text("such as friday 15:00, or every tuesday"),
+            label=Text("When?"),
+            most=100,
+            syntax=Syntax.SCHEDULE,
+        ),
+    ]
+    to: Annotated[To, _to] = To.ME
+    instead: Annotated[
+        Reminder | None, Record("reminder", about=Text("the reminder that it replaces"), hidden=True)
+    ] = None
+
+
+class List(Command):
+    path = "reminder list"
+    also = (
+        "reminders",
+        "remind list",
+    )
+    menu = Menu.MORE
+    title = Text("My reminders")
+    about = Text("See what you will be reminded of")
+    right = Right.SEATED
+    scope = Scope.OWN
+    reads = True
+    window = True
+    example = "/reminder list"
+
+
+class OfReminder(Command):
+    """What is done with one reminder."""
+
+    right = Right.SEATED
+
+    reminder: Annotated[Reminder, _reminder]
+
+
+class Snooze(OfReminder):
+    path = "reminder snooze"
+    also = ("reminder later",)
+    title, submit = Text("Later"), Text("Remind")
+    about = Text("Be reminded again later")
+    example = Text('/reminder snooze N-1 "in 2 hours"')
+
+    until: Annotated[
+        datetime, Moment(about=Text("when"), label=Text("When?"), purpose=Purpose.START, moves="comes_at")
+    ]
+
+
+class Done(OfReminder):
+    path = "reminder done"
+    title = Text("Mark as done")
+    about = Text("Mark a reminder as done")
+    example = "/reminder done N-1"
+
+
+class Cancel(OfReminder):
+    path = "reminder cancel"
+    ends = True
+    also = (
+        "remind cancel",
+        "reminder stop",
+    )
+    title = Text("Stop")
+    about = Text("Stop a reminder")
+    example = "/reminder cancel N-1"
+
+
+class Strike(OfReminder):
+    path = "reminder strike"
+    about = Text("A reminder is due")
+    right = Right.CLOCK
+    scope = Scope.NONE

@@ -1,0 +1,292 @@
+"""The commands about rotations, as people type them."""
+
+from dataclasses import replace
+from datetime import datetime
+from typing import Annotated
+
+from bot.dates import Purpose
+from bot.dates.recurrence import Rhythm, read_rhythm
+from bot.framework.commands import (
+    Choice,
+    Command,
+    Flag,
+    Line,
+    Lines,
+    Many,
+    Menu,
+    Moment,
+    Named,
+    Parsed,
+    Person,
+    Record,
+    Right,
+    Scope,
+    Syntax,
+    Whole,
+)
+from bot.i18n import Code, Text, alternatives
+from commands.rotation.rules.order import Share
+from commands.rotation.rules.role_input import read_role
+from storage.rotation.rotations import Rota
+from storage.rotation.turns import Turn
+
+ROLE, REASON, SOURCES = 60, 500, 1000
+"""Characters at most."""
+
+_rota = Record("rota", about=Text("R-1, or its role"))
+_only_rota = replace(_rota, bare=True)
+"""It is the last one: a role of several words needs no quotes."""
+_turn = Record("turn", about=Text("T-1"), label=Text("Which turn?"))
+_WHY = Text("Why?")
+
+
+BADGE = Text("Role or user group for the facilitator")
+
+
+class Create(Command):
+    path = "rota create"
+    also = ("rota create facilitator role:facilitator",)
+    about = Text("Set up a rotation")
+    title = Text("Set up rotation")
+    submit = Text("Show turns")
+    right = Right.COORDINATOR
+    long = True
+    form = ("starts", "pool", "share")
+    example = Text('/rota create facilitator "every monday"')
+
+    role: Annotated[
+        str,
+        Parsed(
+            about=Text("facilitator"),
+            label=Text("Role"),
+            read=read_role,
+            hint=Text("Such as facilitator."),
+            most=ROLE,
+            bare=False,
+        ),
+    ]
+    every: Annotated[
+        Rhythm,
+        Parsed(
+            about=Text("every monday"),
+            label=Text("How often?"),
+            read=read_rhythm,
+            hint=Text(
+                "Try {examples}.",
+                examples=alternatives(Code(Text("every monday")), Code(Text("every month"))),
+            ),
+            syntax=Syntax.RECURRENCE,
+        ),
+    ]
+    starts: Annotated[
+        datetime | None,
+        Moment(
+            about=Text("next monday"),
+            label=Text("First turn"),
+            purpose=Purpose.FIRST_DAY,
+            day=True,
+            needs_name=True,
+        ),
+    ] = None
+    pool: Annotated[
+        tuple[str, ...],
+        Many(
+            about=Text("government, youth, or people: @ben, @dan"),
+            label=Text("Who takes turns?"),
+            hint=Text("Stakeholder groups, or people. Leave empty for everybody."),
+        ),
+    ] = ()
+    share: Annotated[
+        Share,
+        Choice(
+            about=Text("equal, or members"),
+            label=Text("Turns are shared"),
+            of=Share,
+            labels=((Share.EQUAL, Text("equally")), (Share.MEMBERS, Text("by number of members"))),
+        ),
+    ] = Share.EQUAL
+    holders: Annotated[int, Whole(about=Text("how many share a turn"), least=1, most=5)] = 1
+    badge: Annotated[
+        tuple[str, ...],
+        Many(about=Text("a role or user group that moves with each turn"), label=BADGE, most=1, roles=True),
+    ] = ()
+    sure: Annotated[bool, Flag(about=Text("yes: start without showing the turns first"))] = False
+
+
+class Show(Command):
+    path = "rota show"
+    about = Text("Show why it is whose turn")
+    title = Text("Why this order?")
+    pages = ("R-", "T-")
+    right = Right.ANYONE
+    reads = True
+    window = True
+    example = "/rota show R-1"
+
+    rota: Annotated[Rota | Turn | None, Record("rota or turn", about=Text("R-1 or T-1"), bare=True)] = None
+
+
+class Next(Command):
+    path = "rota next"
+    also = ("manage rotation", "rota", "turn", "turns", "rotation")
+    menu = Menu.MANAGE
+    title = Text("Rotation")
+    about = Text("Show who facilitates")
+    pages = ("turns",)
+    right = Right.ANYONE
+    reads = True
+    window = True
+    example = "/rota next"
+
+    rota: Annotated[Rota | None, _only_rota] = None
+
+
+class Confirm(Command):
+    path = "rota confirm"
+    also = ("turn yes",)
+    about = Text("Say that you can")
+    long = True
+    example = "/rota confirm T-1"
+
+    turn: Annotated[Turn | None, _turn] = None
+
+
+class Decline(Command):
+    path = "rota decline"
+    ends = True
+    also = ("turn no",)
+    about = Text("Say that you cannot")
+    long = True
+    example = "/rota decline T-1"
+
+    turn: Annotated[Turn | None, _turn] = None
+    reason: Annotated[str, Lines(about=Text("I travel"), label=_WHY, most=REASON)] = ""
+
+
+class Swap(Command):
+    path = "rota swap"
+    also = ("turn swap",)
+    about = Text("Ask somebody to swap turns")
+    title = Text("Swap")
+    submit = Text("Ask")
+    example = "/rota swap T-1 @ben"
+
+    turn: Annotated[Turn, _turn]
+    who: Annotated[Named, Person(about=Text("@ben"), label=Text("Swap with"))]
+    for_: Annotated[Turn | None, Record("turn", about=Text("T-2, or nothing for their next turn"))] = None
+
+
+class Override(Command):
+    path = "rota override"
+    about = Text("Choose who has a turn, or nobody")
+    title = Text("Choose somebody")
+    submit = Text("Save")
+    right = Right.COORDINATOR
+    long = True
+    example = Text('/rota override T-1 @ben "Ana is ill"')
+
+    turn: Annotated[Turn, _turn]
+    who: Annotated[Named | None, Person(about=Text("@ben, or nobody"), label=Text("Who?"), nobody=True)]
+    reason: Annotated[str, Line(about=Text("Ana is ill"), label=_WHY, most=REASON)]
+    instead: Annotated[
+        Named | None, Person(about=Text("instead of whom, if several share it"), needs_name=True)
+    ] = None
+
+
+class Leave(Command):
+    path = "rota leave"
+    about = Text("Take no turns, or take part again")
+    title = Text("Leave me out")
+    long = True
+    example = "/rota leave R-1"
+
+    rota: Annotated[Rota, _rota]
+    back: Annotated[bool, Flag(about=Text("yes: take part again"))] = False
+    who: Annotated[Named | None, Person(about=Text("for coordinators: somebody else"))] = None
+
+
+class Draw(Command):
+    path = "rota draw"
+    about = Text("Draw the order in public")
+    title = Text("Draw the order")
+    submit = Text("Draw")
+    right = Right.COORDINATOR
+    long = True
+    form = ("per_organisation",)
+    example = Text('/rota draw R-1 "EuroMillions of 4 December"')
+
+    rota: Annotated[Rota, _rota]
+    sources: Annotated[
+        str,
+        Line(
+            about=Text("the sources, then their numbers"),
+            label=Text("Public sources"),
+            hint=Text("Numbers that nobody knows yet, such as a lottery."),
+            most=SOURCES,
+        ),
+    ]
+    per_organisation: Annotated[
+        int,
+        Whole(
+            about=Text("most places of one organisation"), label=Text("Places of one organisation"), most=100
+        ),
+    ] = 0
+
+
+class End(Command):
+    path = "rota end"
+    ends = True
+    about = Text("End a rotation")
+    title = Text("End rotation")
+    submit = Text("End rotation")
+    asks = Text("End this rotation? Its next turns are cancelled.")
+    right = Right.COORDINATOR
+    long = True
+    example = "/rota end R-1"
+
+    reason: Annotated[str, Lines(about=Text("why"), label=_WHY, most=REASON)] = ""
+
+    rota: Annotated[Rota, _only_rota]
+
+
+class Timed(Command):
+    """Timers of a turn."""
+
+    right = Right.CLOCK
+    scope = Scope.NONE
+    long = True
+
+    turn: Annotated[Turn, _turn]
+
+
+class Badge(Command):
+    path = "rota badge"
+    about = Text("Give the role of a rotation again")
+    right = Right.COORDINATOR
+    example = "/rota badge R-1"
+
+    rota: Annotated[Rota, _only_rota]
+
+
+class Tried(Command):
+    path = "rota tried"
+    about = Text("Whether a role could be given")
+    right = Right.CLOCK
+    scope = Scope.NONE
+
+    rota: Annotated[Rota, _rota]
+
+
+class Ask(Timed):
+    path = "rota ask"
+    about = Text("The next in turn is asked")
+
+
+class Start(Timed):
+    path = "rota start"
+    about = Text("A turn begins")
+
+
+class Finish(Timed):
+    path = "rota finish"
+    about = Text("A turn ends")

@@ -1,0 +1,109 @@
+"""Draws the order of a rotation in public: first the sources are named, then come their numbers (RFC 3797)."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Sequence
+
+from bot.blocks import Block
+from bot.errors import Refusal, malformed
+from bot.framework.feature import Call, MessageContext
+from bot.i18n import Text
+from bot.models.audit_chain import Canonical
+from bot.models.interactions import Reply, View
+from bot.models.random_draw import order
+from bot.parse.draw_sources import announcing, are_numbers, read_sources
+from commands.rotation import views
+from commands.rotation.commands import Draw
+from commands.rotation.handlers.participants import must_run
+from commands.rotation.handlers.planning import read_state, update_turns
+from storage import audit
+from storage.db.normalize import likeness
+from storage.engine import outbox
+from storage.groups import groups
+from storage.members import memberships, people
+from storage.rotation import rotations
+from storage.rotation.rotations import Rota, joined, numbers
+from storage.session import Session
+
+MOST_POOL = 100
+"""People in one draw: their list is published."""
+
+
+def draw(call: Call[Session], command: Draw) -> Reply:
+    rota, tx = command.rota, call.tx
+    must_run(call, rota)
+    values = read_sources(command.sources)
+    announced = () if rota.draw_values else _lines(rota.draw_sources)
+    if are_numbers(values, announced, announcing(f"/rota draw {rota.short}")):
+        pool = numbers(rota.draw_pool)
+        if command.per_organisation not in (0, rota.draw_limit):
+            raise malformed(
+                "per_organisation", Text("A limit is announced with the sources, before their numbers.")
+            )
+        drawn = _within_limit(rota, [pool[place - 1] for place in order(values, len(pool))])
+        audit.note(call, "rota.drawn", rota, {"values": list(values), "order": list(drawn)})
+        rota.draw_values, rota.drawn = "\n".join(values), joined(drawn)
+        update_turns(call, rota.id)
+    else:
+        pool = tuple(member.number for member in read_state(tx, rota, call.at).taking_part)
+        if not pool:
+            raise Refusal(Text("Nobody takes part in this rotation yet."))
+        if len(pool) > MOST_POOL:
+            raise Refusal(Text("At most {most} people can take part in a draw.", most=MOST_POOL))
+        limit, together = command.per_organisation, _too_many(tx, rota, pool, command.per_organisation)
+        facts: dict[str, Canonical] = {"pool": list(pool), "sources": list(values)}
+        if limit:
+            facts |= {"per_organisation": limit, "organisations": [[*each] for each in together]}
+        audit.note(call, "rota.draw_announced", rota, facts)
+        # The order of an earlier draw applies until this one is complete.
+        rota.draw_pool, rota.draw_sources, rota.draw_values = joined(pool), "\n".join(values), ""
+        rota.draw_limit, rota.draw_together = limit, "\n".join(map(joined, together))
+    for home in groups.homes(tx, rota.group_id):
+        outbox.post(tx, "rota draw", rota.key, home, call.at)
+    return Reply(_shown(tx, rota))
+
+
+def _too_many(tx: Session, rota: Rota, pool: Sequence[int], limit: int) -> list[list[int]]:
+    """The people of each organisation that has more than the limit in the pool. It is fixed with the announcement."""
+    found: defaultdict[str, list[int]] = defaultdict(list)
+    for number in pool if limit else ():
+        if (seat := memberships.by_number(tx, rota.group_id, number)) and seat.affiliation:
+            found[likeness(seat.affiliation)].append(seat.number)
+    return [each for each in found.values() if len(each) > limit]
+
+
+def _within_limit(rota: Rota, drawn: Sequence[int]) -> list[int]:
+    """Who is one too many of an organisation comes after all others (RFC 8713, section 4.17)."""
+    late: set[int] = set()
+    for together in map(numbers, _lines(rota.draw_together)):
+        late.update([number for number in drawn if number in together][rota.draw_limit :])
+    return sorted(drawn, key=lambda number: number in late)
+
+
+def posted(context: MessageContext[Session]) -> View | None:
+    rota = rotations.by_key(context.tx, context.subject)
+    if rota is None or not rota.draw_sources:
+        return None
+    return View(_shown(context.tx, rota), people.group_of(context.tx, rota.group_id).reader, is_silent=True)
+
+
+def _shown(tx: Session, rota: Rota) -> tuple[Block, ...]:
+    """The draw with names; those that two people have, or nobody any more, with their numbers."""
+    names = audit.names(tx, rota.group_id)
+    called = [names.get(number, "") for number in numbers(rota.draw_pool)]
+    pool = {
+        number: name if name and called.count(name) == 1 else f"{name} #{number}".strip()
+        for number, name in zip(numbers(rota.draw_pool), called, strict=True)
+    }
+    drawn = [pool.get(number, "") for number in numbers(rota.drawn)]
+    together = [[pool[number] for number in numbers(line)] for line in _lines(rota.draw_together)]
+    limit = (views.draw_limit(rota.draw_limit, together),) if rota.draw_limit else ()
+    shown = views.draw(
+        rota.short, tuple(pool.values()), _lines(rota.draw_sources), _lines(rota.draw_values), drawn
+    )
+    return (*shown, *limit)
+
+
+def _lines(stored: str) -> tuple[str, ...]:
+    return tuple(stored.split("\n")) if stored else ()

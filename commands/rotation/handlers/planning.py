@@ -1,0 +1,265 @@
+"""Writes the turns ahead: their dates, who has them, and who is the backup. People are asked when it is time.
+
+Each change of who can have a turn ends in `update_turns`. A turn that was given stays with those who have it, while
+they can. One that is only planned follows the order.
+"""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from datetime import datetime
+
+from bot.dates.recurrence import Rhythm, first, following
+from bot.framework.feature import Call
+from bot.frozen import frozen
+from bot.models import audit_chain
+from bot.models.audit_chain import Canonical
+from commands.rotation.rules.confirmation import ASKED, DAY, backup_asked, without_answer
+from commands.rotation.rules.order import Assignment, FutureTurn, PastTurn, Share, Terms, plan
+from storage import audit
+from storage.account import delivery_log
+from storage.db import short_ids
+from storage.engine import outbox
+from storage.members import people
+from storage.rotation import pools, rotations, turns
+from storage.rotation.pools import Member, Participant
+from storage.rotation.rotations import Rota
+from storage.rotation.turns import HolderState, State, Turn, TurnRow
+from storage.session import Session
+
+WRITTEN_AHEAD, MOST_AHEAD = 6, 60
+"""Turns that are always written, and as many more as begin before people would be asked about them."""
+
+
+@frozen
+class RotationState:
+    """A rotation with all that its order depends on. `members` are all who could take part, by their number;
+    `elsewhere` are the turns of other rotations."""
+
+    rota: Rota
+    members: dict[int, Member]
+    turns: list[Turn]
+    elsewhere: list[Turn]
+
+    @property
+    def taking_part(self) -> list[Member]:
+        return [
+            member
+            for member in self.members.values()
+            if member.is_reachable and takes_part(self.rota, member)
+        ]
+
+    @property
+    def ahead(self) -> list[Turn]:
+        return [turn for turn in self.turns if turn.is_ahead]
+
+    @property
+    def served(self) -> list[PastTurn]:
+        """The turns that somebody had, or has now."""
+        begun = (turn for turn in self.turns if turn.state in (State.RUNNING, State.OVER) and turn.holders)
+        return [PastTurn(turn.starts_at, _holders(turn)) for turn in begun]
+
+    def plan(self) -> tuple[Assignment, ...]:
+        """The people for each turn ahead."""
+        return self.planned([self.known(turn) for turn in self.ahead])
+
+    def planned(self, ahead: list[FutureTurn]) -> tuple[Assignment, ...]:
+        rota = self.rota
+        terms = Terms(
+            share=Share(rota.share), holders=rota.holders, seed=rota.seed, drawn=rotations.numbers(rota.drawn)
+        )
+        return plan(self.taking_part, terms, self.served, ahead)
+
+    def known(self, turn: Turn) -> FutureTurn:
+        then = self.beside(turn.starts_at, turn.ends_at)
+        return FutureTurn(
+            starts=turn.starts_at,
+            holders=_holders(turn),
+            barred=frozenset(each.participant for each in turn.people if not each.has_it),
+            busy=busy(then),
+            backups=frozenset(each.deputy for each in then),
+            settled=turn.state != State.PLANNED,
+            deputy=turn.deputy,
+        )
+
+    def beside(self, starts: datetime, ends: datetime) -> list[Turn]:
+        """The turns of other rotations at that time."""
+        return [turn for turn in self.elsewhere if turn.starts_at < ends and starts < turn.ends_at]
+
+
+def busy(beside: list[Turn]) -> frozenset[int]:
+    return frozenset(each.participant for turn in beside for each in turn.holders)
+
+
+def _holders(turn: Turn) -> tuple[Participant, ...]:
+    return tuple(Participant(each.participant, each.stakeholder_id, each.region) for each in turn.holders)
+
+
+def takes_part(rota: Rota, member: Member) -> bool:
+    if rota.people:
+        return not member.out and member.number in rotations.numbers(rota.people)
+    return not member.out and (not rota.pool or member.stakeholder in rotations.numbers(rota.pool))
+
+
+def read_state(
+    tx: Session, rota: Rota, at: datetime, members: dict[int, Member] | None = None
+) -> RotationState:
+    """The rotation as it is now; one that is not stored yet has id 0."""
+    elsewhere = [
+        turn
+        for turn in turns.ending_after(tx, rota.group_id, at)
+        if turn.rota_id != rota.id and (turn.is_ahead or turn.state == State.RUNNING)
+    ]
+    members = members or pools.members(tx, rota, at)
+    return RotationState(rota, members, turns.of_rota(tx, rota.id), elsewhere)
+
+
+def update_turns(call: Call[Session], rota_id: int, members: dict[int, Member] | None = None) -> None:
+    """Brings the turns ahead up to date. Who does it twice gives the `members`: reading thousands takes long."""
+    rota = rotations.by_id(call.tx, rota_id)
+    if rota.ended:
+        return
+    _write_dates(call, rota)
+    state = read_state(call.tx, rota, call.at, members)
+    if _remove_absent(call, state):
+        state = read_state(call.tx, rota, call.at, state.members)
+    for turn, new in zip(state.ahead, state.plan(), strict=True):
+        _assign(call, turn, new)
+    for turn in state.turns:
+        if turn.state == State.RUNNING and without_answer(turn, call.at):
+            _ask_backup(call, state, turn)
+        elif turn.state == State.RUNNING and turn.deputy and turn.deputy not in state.members:
+            _choose_backup(call, state, turn)
+
+
+# Dates
+
+
+def _write_dates(call: Call[Session], rota: Rota) -> None:
+    """Writes the turns that are missing, each with its timers."""
+    tx, zone, rhythm = call.tx, people.group_of(call.tx, rota.group_id).zone, Rhythm(rota.rule)
+    written = turns.of_rota(tx, rota.id)
+    ahead = sum(turn.is_ahead for turn in written)
+    starts = written[-1].starts_at if written else None
+    while ahead < MOST_AHEAD and (ahead < WRITTEN_AHEAD or starts is None or starts <= call.at + ASKED):
+        starts = next_time(rhythm, zone, rota.anchor, starts, call.at)
+        if starts is None:
+            return
+        key, number = call.key(), short_ids.next_number(tx, rota.group_id, "turn")
+        ends_at = following(rhythm, zone, starts, rota.anchor) or starts + DAY
+        tx.add(
+            TurnRow(
+                key=key,
+                group_id=rota.group_id,
+                rota_id=rota.id,
+                number=number,
+                starts_at=starts,
+                ends_at=ends_at,
+                changed_at=call.at,
+            )
+        )
+        outbox.add_timer(tx, "rota start", key, starts)
+        if starts - ASKED > call.at:
+            outbox.add_timer(tx, "rota ask", key, starts - ASKED)
+        ahead += 1
+
+
+def next_time(
+    rhythm: Rhythm, zone: str, anchor: datetime, last: datetime | None, at: datetime
+) -> datetime | None:
+    """When the turn after the `last` one begins. Those that would have begun while we were down are left out."""
+    if last is None:
+        return anchor if anchor > at else following(rhythm, zone, at, anchor)
+    return following(rhythm, zone, max(last, at), anchor)
+
+
+def first_time(rhythm: Rhythm, zone: str, starts: datetime, at: datetime) -> datetime | None:
+    """When the first turn of a new rotation begins, after now; None where the rhythm never comes round."""
+    anchor = first(rhythm, zone, starts)
+    return anchor and next_time(rhythm, zone, anchor, None, at)
+
+
+def cancel_timers(call: Call[Session], turn: Turn) -> None:
+    """Nothing happens before the turn any more: no timer, no question to swap. Its end stays."""
+    for kind in ("rota start", "rota ask"):
+        outbox.cancel_timers(call.tx, kind, turn.key)
+    turns.no_swap(call.tx, turn.id)
+
+
+def fix_holders(call: Call[Session], turn: Turn) -> None:
+    """The turn stays with those who have it, though they would be asked later."""
+    if turn.state == State.PLANNED:
+        turns.to_change(call.tx, turn.id, call.at).state = State.GIVEN
+
+
+# People
+
+
+def _remove_absent(call: Call[Session], state: RotationState) -> bool:
+    """Takes turns from those who cannot any more: out of the group, or away or unreachable and unconfirmed."""
+    absent = [
+        holder
+        for turn in state.ahead
+        if turn.state == State.GIVEN
+        for holder in turn.holders
+        if (member := state.members.get(holder.participant)) is None
+        or (
+            holder.state == HolderState.ASKED
+            and (member.away_until(turn.starts_at) or not member.is_reachable)
+        )
+    ]
+    for holder in absent:
+        turns.let_go(call.tx, holder, HolderState.GONE, call.at)
+    return bool(absent)
+
+
+def _assign(call: Call[Session], turn: Turn, new: Assignment) -> None:
+    """Writes who has the turn and who is the backup. They are asked when it is time, and keep it from then on."""
+    tx, at, is_planned = call.tx, call.at, turn.state == State.PLANNED
+    is_asked = not is_planned or turn.starts_at - ASKED <= at < turn.ends_at
+    before, now = [each.participant for each in turn.holders], [holder.number for holder in new.holders]
+    if is_planned and before != now:
+        turns.no_swap(tx, turn.id)
+    if is_planned and (is_asked or before != now):
+        turns.unplan(tx, turn.id)
+        before = []
+    added = [holder for holder in new.holders if holder.number not in before]
+    for holder in added:
+        turns.hold(tx, turn, holder, HolderState.ASKED, at)
+    if turn.deputy != new.deputy:
+        turns.to_change(tx, turn.id, at).deputy = new.deputy
+    if not is_asked:
+        return
+    to_tell = [holder.number for holder in added]
+    if is_planned:
+        turns.to_change(tx, turn.id, at).state = State.GIVEN
+    if is_planned or to_tell:
+        facts: dict[str, Canonical] = {"starts": audit_chain.stamp(turn.starts_at), "holders": list(now)}
+        audit.note(call, "turn.given", turn, {**facts, "deputy": new.deputy}, by=None)
+        outbox.add_timer(tx, "rota ask", turn.key, backup_asked(turn.starts_at, at, turn.zone))
+    elif new.deputy and without_answer(turn, at):
+        to_tell = [new.deputy]
+    delivery_log.wake_participants(tx, turn.group_id, (*to_tell, *now), at)
+    if not now:
+        tell_coordinators(call, turn)
+
+
+def _ask_backup(call: Call[Session], state: RotationState, turn: Turn) -> None:
+    """The person with the running turn is away. If the backup is, too, or said no, the next in the order is asked."""
+    deputy = _choose_backup(call, state, turn)
+    delivery_log.wake_participants(call.tx, turn.group_id, [deputy], call.at, urgent=True)
+    if not deputy:
+        tell_coordinators(call, turn)
+
+
+def _choose_backup(call: Call[Session], state: RotationState, turn: Turn) -> int:
+    """The backup of a running turn, another one where the first cannot; 0 for nobody."""
+    (new,) = state.planned([replace(state.known(turn), starts=call.at)])
+    if new.deputy != turn.deputy:
+        turns.to_change(call.tx, turn.id, call.at).deputy = new.deputy
+    return new.deputy
+
+
+def tell_coordinators(call: Call[Session], turn: Turn) -> None:
+    """Nobody has the turn: they can choose somebody."""
+    delivery_log.wake_coordinators(call.tx, turn.group_id, call.at, urgent=turn.starts_at <= call.at)

@@ -1,0 +1,114 @@
+"""Shows who facilitates, and why."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterable
+
+from bot.addresses import ChannelRef, MessageRef
+from bot.blocks import Block, Heading, Paragraph
+from bot.framework.feature import Call, passes
+from bot.models.interactions import Reply
+from bot.models.members import Role
+from commands.rotation import views
+from commands.rotation.commands import Next, Show
+from commands.rotation.handlers.planning import RotationState, read_state, takes_part
+from commands.rotation.handlers.turns import may_swap
+from storage import audit
+from storage.groups import groups
+from storage.rotation import pools, rotations, turns
+from storage.rotation.rotations import Rota
+from storage.rotation.turns import HolderState, State, Turn
+from storage.session import Session
+
+SHOWN = 6
+"""Turns to come that are shown."""
+
+
+def _now_and_next(tx: Session, rota: Rota) -> list[Turn]:
+    return [turn for turn in turns.of_rota(tx, rota.id) if turn.is_ahead or turn.state == State.RUNNING]
+
+
+def show_next(call: Call[Session], command: Next) -> Reply:
+    running = [command.rota] if command.rota else rotations.running(call.tx, call.group.id)
+    coordinates = call.seat_or_none is not None and call.seat.acts_as is Role.COORDINATOR
+    if not running:
+        return Reply(views.no_rotation(call.group.id, coordinates=coordinates))
+    if call.is_page and len(running) == 1:
+        return Reply(show(call, Show(rota=running[0])).blocks)
+    blocks: list[Block] = []
+    for rota in running:
+        coming = _now_and_next(call.tx, rota)[: views.NEXT]
+        own = (
+            turn for turn in coming if turn.is_ahead and call.seat_or_none and turn.holder(call.seat.number)
+        )
+        turn = next(own, None)
+        holder = turn.holder(call.seat.number) if turn else None
+        is_asked = holder is not None and holder.state == HolderState.ASKED
+        blocks += views.rotation(
+            rota, coming, _out(call, rota), turn, is_asked=is_asked, coordinates=coordinates
+        )
+    return Reply(tuple(blocks))
+
+
+def on_group_page(call: Call[Session]) -> Iterable[Block]:
+    """Who has each role now, and who is next."""
+    running = rotations.running(call.tx, call.group.id)
+    later = turns.ending_after(call.tx, call.group.id, call.at) if running else []
+    later = [turn for turn in later if turn.is_ahead or turn.state == State.RUNNING]
+    coming = [turn for rota in running for turn in [each for each in later if each.rota_id == rota.id][:2]]
+    return views.now_and_next(coming, MessageRef(ChannelRef("web", "", call.group.address), "turns"))
+
+
+def _out(call: Call[Session], rota: Rota) -> bool | None:
+    """Whether the reader stays out of it; None for somebody who could not take part."""
+    if call.seat_or_none is None or rota.ended:
+        return None
+    member = pools.member(call.tx, rota, call.at, call.seat.number)
+    return member.out if member is not None and (member.out or takes_part(rota, member)) else None
+
+
+def show(call: Call[Session], command: Show) -> Reply:
+    """The order, and the turns of each stakeholder group; of one turn also how it came to those who have it."""
+    tx, wanted = call.tx, command.rota
+    if wanted is None:
+        running = rotations.running(tx, call.group.id)
+        if len(running) != 1:
+            return show_next(call, Next())
+        (wanted,) = running
+    turn = wanted if isinstance(wanted, Turn) else None
+    state = read_state(
+        tx, rotations.by_id(tx, wanted.rota_id) if isinstance(wanted, Turn) else wanted, call.at
+    )
+    own = None
+    if call.seat_or_none is not None:
+        own = next((each for each in state.ahead if passes(may_swap, call, each)), None)
+    came_to = views.why_these_holders(turn, "" if call.is_outside else _reason(tx, turn)) if turn else None
+    blocks = views.order(
+        state.rota, state.ahead[:SHOWN], _turns_had(call, state), came_to, own, is_page=call.is_page
+    )
+    begun = (each for each in _now_and_next(tx, state.rota) if each.state == State.RUNNING)
+    if not call.is_page:
+        return Reply(blocks)
+    if (about := turn or next(begun, None)) is not None:
+        top = views.turn_entry(about)
+        blocks = Heading(top.title), Paragraph(top.text), *blocks
+    return Reply(blocks, entry=views.turn_entry(turn) if turn else views.rota_entry(state.rota))
+
+
+def _reason(tx: Session, turn: Turn) -> str:
+    """Why a coordinator chose somebody, the last time. It may tell of somebody's health: not for the public."""
+    entry = audit.latest_of_kind(tx, turn.group_id, turn.short, "turn.overridden")
+    return (audit.opening(tx, turn.group_id, entry.seq, "reason") or "") if entry else ""
+
+
+def _turns_had(call: Call[Session], state: RotationState) -> list[tuple[str, int]]:
+    """The turns that each stakeholder group has had or has, in the order of the group; also of those that take part
+    and have had none."""
+    count = Counter(holder.stakeholder for slot in state.served for holder in slot.holders)
+    taking_part = {member.stakeholder for member in state.taking_part}
+    return [
+        (each.name, count[each.id])
+        for each in groups.stakeholders(call.tx, call.group.id)
+        if each.id in taking_part or count[each.id]
+    ]

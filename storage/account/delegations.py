@@ -1,0 +1,62 @@
+"""Delegated accounts: those whose link or code was handed to a coordinator.
+
+They are for members with neither an email address nor a chat account. Such an account never gets an address, so every
+session on it is known to be delegated.
+"""
+
+from datetime import datetime
+
+import sqlalchemy as sa
+
+from bot.addresses import AccountRef
+from bot.i18n import Text
+from storage.account import linking, revocations
+from storage.db.base import Model, personal, table
+from storage.db.session import Session
+from storage.groups.tables import ACCOUNT, HAS_ACCOUNT
+
+
+class DelegationRow(Model, table=True):
+    """An account whose link or code was handed to a coordinator."""
+
+    __tablename__ = "delegation"
+
+    account: str = personal(Text("links that a coordinator made for you"), primary_key=True)
+    issuer_number: int
+    """The participant number of that coordinator."""
+
+
+DELEGATION = table(DelegationRow)
+IS_DELEGATED = sa.exists().where(DELEGATION.c.account == ACCOUNT.c.ref).correlate_except(DELEGATION)
+"""The condition that an `ACCOUNT` row is delegated."""
+HAS_OWN_ACCOUNT = HAS_ACCOUNT.where(~IS_DELEGATED)
+"""The condition that the holder of a `SEAT` row has a chat account or an email address."""
+
+
+def add(session: Session, account: AccountRef, issuer_number: int) -> None:
+    """Mark an account as delegated."""
+    session.add(DelegationRow(account=str(account), issuer_number=issuer_number))
+
+
+def find_issuer(session: Session, account: AccountRef) -> int | None:
+    """Return the coordinator's participant number, or None if the account is not delegated."""
+    delegation = session.get(DelegationRow, str(account))
+    return delegation.issuer_number if delegation else None
+
+
+def is_delegated(session: Session, account: AccountRef) -> bool:
+    """Return whether the link or code for this account was handed to a coordinator."""
+    return find_issuer(session, account) is not None
+
+
+def list_own_accounts(session: Session, person_id: int) -> list[AccountRef]:
+    """List the accounts of a person that are not delegated."""
+    return [account for account in linking.accounts(session, person_id) if not is_delegated(session, account)]
+
+
+def revoke(session: Session, person_id: int, now: datetime) -> None:
+    """End the links, codes and sessions that coordinators have issued for a person."""
+    for account in linking.accounts(session, person_id):
+        if is_delegated(session, account):
+            revocations.revoke(session, account, now)
+            linking.delete_code(session, person_id)

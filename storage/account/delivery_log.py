@@ -1,0 +1,396 @@
+"""The delivery log, and the timers that wake the notification planner.
+
+Features send no private messages about pending work. They list it as a `Need`, and call `wake` when something changes:
+
+    notifications.wake(tx, person_id, call.at)                     # there is something new
+    notifications.wake(tx, person_id, deadline - REMINDER_WINDOW)  # a deadline comes into view
+
+Waking is always harmless. The planner decides what is sent and when, and records that here. Requested reminders and
+digests have timers and messages of their own, and only their log entries are kept here.
+"""
+
+import json
+import logging
+from collections.abc import Collection, Iterable, Sequence
+from dataclasses import asdict, fields, replace
+from datetime import datetime, timedelta
+from functools import partial
+from typing import Final, NamedTuple, Self
+
+import sqlalchemy as sa
+from sqlmodel import Field, col, delete, select, update
+
+from bot.frozen import frozen
+from bot.i18n import Text
+from bot.models.delivery_log import LATE_AFTER, DeliveryState, NotificationKind, Reason
+from bot.ports import Priority
+from storage.account import notifications
+from storage.db.base import KeptText, Model, enum, moment, personal, table
+from storage.db.session import Session
+from storage.engine import outbox
+from storage.engine.outbox import OutboxRow
+from storage.groups.tables import GROUP, ONLY_BY_MAIL, PERSON, PRESENT, SEAT, is_sitting
+from storage.members import memberships, people
+
+log = logging.getLogger(__name__)
+
+PLAN: Final = "me planned"
+PLAN_URGENTLY: Final = "me tell"
+WAKE_BATCH: Final = "me note"
+"""Timer kinds: run one person's planner, do so for something urgent, and wake a `WakeBatch`."""
+WAKE_BATCH_SIZE = 100
+RETENTION: Final = timedelta(days=30)
+BOUNCE_MATCH: Final = timedelta(minutes=1)
+"""A bounce is attributed to what was logged as sent within this time after the email was written."""
+
+
+class NotificationRow(Model, table=True):
+    """One entry of the delivery log. It holds keys and times, never the text of a message."""
+
+    __tablename__ = "notification"
+    __table_args__ = (
+        sa.Index("ix_notification_person", "person_id", "state"),
+        sa.Index("ix_notification_message", "address", "message"),
+    )
+
+    id: int = Field(default=None, primary_key=True)
+    person_id: int | None = personal(Text("the delivery log of your notifications"), foreign_key="person.id")
+    group_id: int | None
+    kind: NotificationKind = enum(NotificationKind)
+    thing: KeptText = Field(index=True)
+    short_id: KeptText
+    send_at: datetime = moment()
+    deadline: datetime | None = moment(default=None, nullable=True)
+    state: DeliveryState = enum(DeliveryState)
+    reason: Reason = enum(Reason)
+    message: KeptText
+    address: str = personal()
+    updated_at: datetime = moment(index=True)
+
+
+@frozen(kw_only=True)
+class Notification:
+    """A planned or attempted notification. The planner derives and compares many of these, and `save` stores one."""
+
+    person_id: int | None
+    """The recipient, or the author of a reminder for a group. None for a mailing list."""
+    group_id: int | None
+    kind: NotificationKind
+    thing: str
+    """The key of what it is about."""
+    short_id: str = ""
+    """Such as P-3. Empty if the entity has none."""
+    send_at: datetime
+    """The planned time."""
+    deadline: datetime | None = None
+    state: DeliveryState = DeliveryState.HELD
+    reason: Reason
+    message: str = ""
+    """The subject of the outbox row that carries it, to `address`. Both are empty until it is queued."""
+    address: str = ""
+    updated_at: datetime | None = None
+    id: int | None = None
+
+    def as_queued(self, message: str, address: str, now: datetime) -> Self:
+        """Return it as carried by an outbox message. If that is late, the reason becomes downtime."""
+        reason = Reason.DOWNTIME if now - self.send_at > LATE_AFTER else self.reason
+        return replace(self, state=DeliveryState.QUEUED, message=message, address=address, reason=reason)
+
+    def as_dropped(self, reason: Reason) -> Self:
+        """Return it as given up without an attempt."""
+        return replace(self, state=DeliveryState.DROPPED, reason=reason)
+
+
+NOTIFICATION = table(NotificationRow)
+_FIELDS: Final = tuple(field.name for field in fields(Notification))
+_IS_HELD = col(NotificationRow.state) == DeliveryState.HELD
+_IS_QUEUED = col(NotificationRow.state) == DeliveryState.QUEUED
+# The dispatcher runs it for each message, so it is built once. Failed entries count: a dead letter can be sent again.
+_UNSENT = select(NotificationRow).where(
+    NotificationRow.address == sa.bindparam("address"),
+    NotificationRow.message == sa.bindparam("message"),
+    col(NotificationRow.state).in_((DeliveryState.QUEUED, DeliveryState.FAILED)),
+)
+
+
+def _make_notification(row: NotificationRow) -> Notification:
+    return Notification(**{name: getattr(row, name) for name in _FIELDS})
+
+
+# Writing the log
+
+
+def save(session: Session, notification: Notification, now: datetime) -> None:
+    """Insert or update a log entry, and write its INFO line once the transaction has committed."""
+    values = {name: getattr(notification, name) for name in _FIELDS if name != "id"}
+    values["updated_at"] = now
+    if notification.id is None:
+        entry_id = session.save(NotificationRow(**values)).id
+    else:
+        entry_id = notification.id
+        session.exec(update(NotificationRow).where(col(NotificationRow.id) == entry_id).values(values))
+    session.after_commit.append(partial(_write_log_line, entry_id, notification))
+
+
+def _write_log_line(entry_id: int, notification: Notification) -> None:
+    log.info(
+        "notification %s: kind=%s id=%d reason=%s",
+        notification.state,
+        notification.kind,
+        entry_id,
+        notification.reason,
+        extra={"action": "notification"},
+    )
+
+
+def mark_sent(
+    session: Session, message: str, address: str, things: Collection[str] | None, now: datetime
+) -> None:
+    """Record that a message arrived.
+
+    Args:
+        session: The transaction.
+        message: The subject of the outbox row.
+        address: Where it was sent.
+        things: The keys of what it mentioned. Its other notifications are dropped. None means all of them.
+        now: When it was sent.
+    """
+    for entry in _list_unsent(session, message, address):
+        assert entry.updated_at is not None
+        is_late = now - entry.updated_at > LATE_AFTER
+        if things is None or entry.thing in things:
+            reason = Reason.OUTAGE if is_late or entry.state is DeliveryState.FAILED else entry.reason
+            save(session, replace(entry, state=DeliveryState.SENT, reason=reason), now)
+        elif entry.state is DeliveryState.QUEUED:
+            save(session, entry.as_dropped(Reason.OUTAGE if is_late else Reason.NOT_NEEDED), now)
+
+
+def mark_failed(session: Session, message: str, address: str, reason: Reason, now: datetime) -> None:
+    """Record that a message was given up."""
+    _fail(session, _list_unsent(session, message, address), reason, now)
+
+
+def delete_all(session: Session, person_id: int) -> None:
+    """Delete a person's log entries, and what the planner remembers of them."""
+    session.exec(delete(NotificationRow).where(col(NotificationRow.person_id) == person_id))
+    session.exec(delete(notifications.ToldRow).where(col(notifications.ToldRow.person_id) == person_id))
+
+
+def mark_bounced(session: Session, address: str, written_at: datetime, now: datetime) -> None:
+    """Record that an email bounced after the mail server had accepted it."""
+    query = select(NotificationRow).where(
+        NotificationRow.address == address,
+        NotificationRow.state == DeliveryState.SENT,
+        col(NotificationRow.updated_at).between(written_at, written_at + BOUNCE_MATCH),
+    )
+    _fail(session, [_make_notification(row) for row in session.exec(query)], Reason.BOUNCED, now)
+
+
+def _fail(session: Session, entries: Iterable[Notification], reason: Reason, now: datetime) -> None:
+    for entry in entries:
+        save(session, replace(entry, state=DeliveryState.FAILED, reason=reason), now)
+        if entry.person_id is not None:
+            notifications.mark_undelivered(session, entry.person_id, entry.thing, entry.message)
+
+
+def _list_unsent(session: Session, message: str, address: str) -> list[Notification]:
+    rows = session.exec(_UNSENT, params={"address": address, "message": message})
+    return [_make_notification(row) for row in rows]
+
+
+def readdress_queued(session: Session, old_address: str, new_address: str) -> None:
+    """Make queued entries follow their outbox messages to another account of the same person."""
+    is_moved = sa.exists().where(
+        col(OutboxRow.address) == new_address, col(OutboxRow.subject) == NotificationRow.message
+    )
+    queued = update(NotificationRow).where(col(NotificationRow.address) == old_address, _IS_QUEUED, is_moved)
+    session.exec(queued.values(address=new_address))
+
+
+def drop_unqueued(session: Session, now: datetime) -> None:
+    """Drop the queued entries whose outbox message was discarded when a backup was restored."""
+    has_message = sa.exists().where(col(OutboxRow.subject) == NotificationRow.message)
+    orphans = update(NotificationRow).where(_IS_QUEUED, ~has_message)
+    session.exec(orphans.values(state=DeliveryState.DROPPED, reason=Reason.DOWNTIME, updated_at=now))
+
+
+def purge(session: Session, before: datetime) -> None:
+    """Delete the entries that were last changed and due before a given time."""
+    expired = col(NotificationRow.updated_at) < before, col(NotificationRow.send_at) < before
+    session.exec(delete(NotificationRow).where(*expired))
+
+
+# Reading the log
+
+
+_PLANNED = select(NotificationRow).where(
+    NotificationRow.person_id == sa.bindparam("person_id"),
+    _IS_HELD,
+    NotificationRow.kind != NotificationKind.REQUESTED,
+)
+
+
+def list_planned(session: Session, person_id: int) -> list[Notification]:
+    """List the entries that a person's planner is holding."""
+    return [_make_notification(row) for row in session.exec(_PLANNED, params={"person_id": person_id})]
+
+
+def find_held(session: Session, thing: str) -> Notification | None:
+    """Return the entry for the next occurrence of a requested reminder."""
+    row = session.exec(select(NotificationRow).where(NotificationRow.thing == thing, _IS_HELD)).first()
+    return _make_notification(row) if row else None
+
+
+def list_latest(session: Session, person_id: int, limit: int) -> list[Notification]:
+    """List a person's most recently changed entries, newest first."""
+    theirs = select(NotificationRow).where(NotificationRow.person_id == person_id)
+    query = theirs.order_by(col(NotificationRow.updated_at).desc(), col(NotificationRow.id).desc())
+    return [_make_notification(row) for row in session.exec(query.limit(limit))]
+
+
+class OutcomeCount(NamedTuple):
+    """The number of people whose latest log entry has a given state and reason."""
+
+    state: DeliveryState
+    reason: Reason
+    people: int
+
+
+_ENTRY = NOTIFICATION.alias("entry")
+
+
+def count_latest_outcomes(session: Session, thing: str) -> list[OutcomeCount]:
+    """Count the people notified about something, by the state and reason of their latest entry that is not a plan."""
+    is_plan = _IS_HELD & (NOTIFICATION.c.reason != Reason.AWAY)
+    counted = NOTIFICATION.c.thing == thing, ~is_plan, NOTIFICATION.c.reason != Reason.NOT_NEEDED
+    latest = sa.select(sa.func.max(NOTIFICATION.c.id)).where(*counted).group_by(NOTIFICATION.c.person_id)
+    outcome = _ENTRY.c.state, _ENTRY.c.reason
+    query = sa.select(*outcome, sa.func.count()).where(_ENTRY.c.id.in_(latest)).group_by(*outcome)
+    return [OutcomeCount(*row) for row in session.exec(query).all()]
+
+
+@frozen
+class LogEntry:
+    """A log entry with the names that an operator needs. They are empty where there is no person or group."""
+
+    notification: Notification
+    person: str
+    group: str
+
+
+def list_log(session: Session, since: datetime) -> list[LogEntry]:
+    """List the entries that are planned for, or were changed at, a given time or later, oldest first."""
+    query = (
+        sa.select(NotificationRow, PERSON.c.name, GROUP.c.name)
+        .outerjoin_from(NotificationRow, PERSON, PERSON.c.id == NotificationRow.person_id)
+        .outerjoin(GROUP, GROUP.c.id == NotificationRow.group_id)
+        .where((col(NotificationRow.updated_at) >= since) | _IS_HELD | _IS_QUEUED)
+        .order_by(col(NotificationRow.send_at), col(NotificationRow.id))
+    )
+    return [
+        LogEntry(_make_notification(row), person or "", group or "")
+        for row, person, group in session.exec(query).all()
+    ]
+
+
+# Waking the planner
+
+
+@frozen(kw_only=True)
+class WakeBatch:
+    """People whose planners are to be woken. Its JSON is the subject of a timer."""
+
+    person_ids: Sequence[int] = ()
+    email_members_of: int | None = None
+    """A group whose members without a chat are meant instead."""
+    urgent: bool = False
+    repeat: str = ""
+
+    def __str__(self) -> str:
+        return json.dumps(asdict(self), separators=(",", ":"))
+
+    @classmethod
+    def parse(cls, text: str) -> Self:
+        """Read what `str()` wrote."""
+        return cls(**json.loads(text))
+
+
+def wake(session: Session, person_id: int, at: datetime, *, urgent: bool = False, repeat: str = "") -> None:
+    """Run a person's planner at a given time.
+
+    Args:
+        session: The transaction.
+        person_id: Whose planner to run.
+        at: When to run it.
+        urgent: Somebody is waiting, so what is new should not wait for a regular message.
+        repeat: The key of a need to announce even if the person has heard of it.
+    """
+    if repeat:
+        notifications.request_repeat(session, person_id, repeat, at)
+    if urgent:
+        outbox.add_timer(session, PLAN_URGENTLY, str(person_id), at, Priority.LOW)
+    else:
+        outbox.add_timer(session, PLAN, str(person_id), at, Priority.LOW)
+
+
+def wake_all(
+    session: Session, person_ids: Iterable[int], at: datetime, *, urgent: bool = False, repeat: str = ""
+) -> None:
+    """Call `wake` for several people. Timers wake a crowd in batches, so that votes do not wait for it."""
+    ids = list(person_ids)
+    if len(ids) <= WAKE_BATCH_SIZE:
+        for person_id in ids:
+            wake(session, person_id, at, urgent=urgent, repeat=repeat)
+        return
+    for start in range(0, len(ids), WAKE_BATCH_SIZE):
+        batch = WakeBatch(person_ids=ids[start : start + WAKE_BATCH_SIZE], urgent=urgent, repeat=repeat)
+        outbox.add_timer(session, WAKE_BATCH, str(batch), at, Priority.LOW)
+
+
+def wake_batch(session: Session, batch: WakeBatch, at: datetime) -> None:
+    """Wake the people of a batch whose timer is due."""
+    ids = (
+        batch.person_ids
+        if batch.email_members_of is None
+        else people.by_mail(session, batch.email_members_of)
+    )
+    wake_all(session, ids, at, urgent=batch.urgent, repeat=batch.repeat)
+
+
+def wake_participants(
+    session: Session, group_id: int, participants: Iterable[int], at: datetime, *, urgent: bool = False
+) -> None:
+    """Wake members by their participant numbers. Those who have left are skipped."""
+    numbers = set(participants)
+    if len(numbers) > WAKE_BATCH_SIZE:
+        ids = [person_id for number, person_id in _list_members(session, group_id) if number in numbers]
+    else:
+        ids = notifications.persons_of(session, group_id, sorted(numbers))
+    wake_all(session, ids, at, urgent=urgent)
+
+
+def wake_members(session: Session, group_id: int, at: datetime) -> None:
+    """Wake all members of a group."""
+    wake_all(session, (person_id for _, person_id in _list_members(session, group_id)), at)
+
+
+def wake_coordinators(session: Session, group_id: int, at: datetime, *, urgent: bool = False) -> None:
+    """Wake the coordinators of a group."""
+    wake_all(
+        session, (seat.person_id for seat in memberships.coordinators(session, group_id)), at, urgent=urgent
+    )
+
+
+def wake_email_members(session: Session, group_id: int, at: datetime) -> None:
+    """Wake the members without a chat, because a channel is told something at `at`. A timer looks up who they are."""
+    # Any large group is assumed to have some, because making sure would take too long.
+    is_candidate = (SEAT.c.number > WAKE_BATCH_SIZE) | (PRESENT & ONLY_BY_MAIL)
+    query = sa.select(SEAT.c.id).where(SEAT.c.group_id == group_id, is_candidate).limit(1)
+    if session.scalar(query) is not None:
+        outbox.add_timer(session, WAKE_BATCH, str(WakeBatch(email_members_of=group_id)), at, Priority.LOW)
+
+
+def _list_members(session: Session, group_id: int) -> list[tuple[int, int]]:
+    """List the participant number and person id of each current member."""
+    query = sa.select(SEAT.c.number, SEAT.c.person_id).where(SEAT.c.group_id == group_id, is_sitting(SEAT))
+    return [(number, person_id) for number, person_id in session.exec(query).all()]

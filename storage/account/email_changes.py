@@ -1,0 +1,67 @@
+"""Changes of an email address that can still be reversed. The previous address is kept in the vault."""
+
+from datetime import datetime
+from typing import Final
+
+from sqlmodel import Field, col, delete, select
+
+from bot.addresses import AccountRef
+from bot.i18n import Text
+from bot.models.auth import REVERT_PERIOD
+from storage.db.base import Model, moment, personal, table
+from storage.db.session import Session
+from storage.engine.outbox import IS_CARD, OutboxRow
+
+NOTICE: Final = "email changed"
+"""The kind of message to the previous address. Its subject is the key of the change."""
+
+
+class EmailChange(Model, table=True):
+    """One change. Ids increase, so they order the changes of an account."""
+
+    __tablename__ = "email_change"
+
+    id: int = Field(default=None, primary_key=True)
+    key: str = Field(unique=True)
+    account: str = personal(Text("recent changes of your email address"), index=True)
+    changed_at: datetime = moment(index=True)
+
+    @property
+    def expires_at(self) -> datetime:
+        """The time from which it can no longer be reversed."""
+        return self.changed_at + REVERT_PERIOD
+
+
+EMAIL_CHANGE = table(EmailChange)
+
+
+def add(session: Session, key: str, account: AccountRef, now: datetime) -> None:
+    """Record that the address of an account has changed."""
+    session.add(EmailChange(key=key, account=str(account), changed_at=now))
+
+
+def find_by_key(session: Session, key: str) -> EmailChange | None:
+    """Return a change, which may have expired."""
+    return session.exec(select(EmailChange).where(EmailChange.key == key)).first()
+
+
+def find_changed_at(session: Session, account: AccountRef, now: datetime) -> datetime | None:
+    """Return the time of the account's latest change, if it can still be reversed."""
+    query = select(EmailChange).where(EmailChange.account == str(account))
+    latest = session.exec(query.order_by(col(EmailChange.id).desc()).limit(1)).first()
+    return latest.changed_at if latest and now < latest.expires_at else None
+
+
+def delete_from(session: Session, account: str, first_id: int) -> None:
+    """Delete a change and all later ones of its account."""
+    changes = col(EmailChange.account) == account, col(EmailChange.id) >= first_id
+    session.exec(delete(EmailChange).where(*changes))
+
+
+def purge(session: Session, now: datetime) -> None:
+    """Delete the changes that have expired, and their notices."""
+    has_expired = col(EmailChange.changed_at) < now - REVERT_PERIOD
+    keys = select(EmailChange.key).where(has_expired)
+    notices = col(OutboxRow.kind) == NOTICE, col(OutboxRow.subject).in_(keys), IS_CARD
+    session.exec(delete(OutboxRow).where(*notices))
+    session.exec(delete(EmailChange).where(has_expired))

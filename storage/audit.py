@@ -1,0 +1,410 @@
+"""The audit log: each group's hash chain of entries, and the erasable personal values stored beside them."""
+
+import json
+from collections.abc import Callable, Iterator, Mapping
+from dataclasses import dataclass
+from datetime import datetime
+from typing import Any, NamedTuple, Protocol
+
+import sqlalchemy as sa
+from sqlmodel import Field, col, func, select
+
+from bot.models import audit_chain
+from bot.models.audit_chain import Canonical
+from bot.models.members import NEW_FOR, Seat
+from storage.db.base import KeptText, Model, moment, personal, table
+from storage.db.session import Session
+from storage.digests import pinned_card
+from storage.groups.tables import GROUP, SEAT, is_new
+from storage.integrations import webhooks
+
+
+class Entry(Model, table=True):
+    """An audit entry. Only `append` writes one, and it must never be changed.
+
+    `body` is its canonical form, and `hash` covers the body and the previous entry (bot/models/audit_chain.py). `by` is the
+    participant number of the actor, or None for the system.
+    """
+
+    __tablename__ = "entry"
+    __table_args__ = (
+        sa.Index("ix_entry_group_subject", "group_id", "subject"),
+        sa.Index("ix_entry_by", "group_id", "by", "at"),
+    )
+
+    group_id: int = Field(foreign_key="group.id", primary_key=True)
+    seq: int = Field(primary_key=True)
+    at: datetime = moment()
+    by: int | None
+    kind: KeptText
+    subject: KeptText
+    body: KeptText
+    hash: KeptText
+
+
+class OpeningRow(Model, table=True):
+    """A personal value of an entry, and its salt.
+
+    The entry holds only the hash of both, so the value can be erased without breaking the chain.
+    """
+
+    __tablename__ = "opening"
+
+    group_id: int = Field(primary_key=True)
+    seq: int = Field(primary_key=True)
+    field: KeptText = Field(primary_key=True)
+    salt: str = personal()
+    value: str = personal()
+
+    __table_args__ = (sa.ForeignKeyConstraint(["group_id", "seq"], ["entry.group_id", "entry.seq"]),)
+
+
+ENTRY = table(Entry)
+_INSERT_ENTRY = sa.insert(ENTRY)
+OPENING = table(OpeningRow)
+_INSERT_OPENING = sa.insert(OPENING)
+
+
+RESTORED = "record.restored"
+"""The kind of entry that records a restore, and since when entries were lost."""
+
+
+@dataclass(slots=True)
+class _Head:
+    seq: int
+    hash: str
+    last_at: datetime
+
+
+BATCH_SIZE = 500
+"""How many entries are loaded at a time when a whole log is read."""
+
+# Appending. Every command that changes something runs these statements, so they are built once.
+
+_group = sa.bindparam("group", type_=sa.Integer)
+# The caller has locked the group's row.
+_TAKE_HEAD = (
+    sa.select(GROUP.c.seq, GROUP.c.hash, GROUP.c.last_at).where(GROUP.c.id == _group).with_for_update()
+)
+_MOVE_HEAD = (
+    sa.update(GROUP)
+    .where(GROUP.c.id == _group)
+    .values(
+        seq=sa.bindparam("to_seq", type_=sa.Integer),
+        hash=sa.bindparam("to_hash", type_=sa.String),
+        last_at=sa.bindparam("to_at", type_=GROUP.c.last_at.type),
+    )
+)
+
+
+def append(
+    session: Session,
+    group_id: int,
+    kind: str,
+    at: datetime,
+    *,
+    by: int | None,
+    subject: str = "",
+    facts: Mapping[str, Canonical] | None = None,
+    personal: Mapping[str, tuple[str, str]] | None = None,
+) -> int:
+    """Append an entry to a group's audit log, and return its number. It is inserted at the end of the batch.
+
+    Args:
+        session: The transaction of the change that is logged.
+        group_id: The group whose log it is.
+        kind: What happened, such as "poll.opened".
+        at: When it happened. It is never logged as earlier than the previous entry.
+        by: The participant number of the actor, or None for the system.
+        subject: The short id of the entity.
+        facts: Public values. One that is stored elsewhere with its salt can be given as a `chain.commitment`.
+        personal: The salt and value of each personal field. The entry holds only their hash.
+    """
+    heads: dict[int, _Head] = session.shared.setdefault(append, {})
+    head = heads.get(group_id)
+    if head is None:
+        read = session.heads_read.get(group_id) or session.exec(_TAKE_HEAD, params={"group": group_id}).one()
+        head = _Head(*read)
+        heads[group_id] = head
+    at = max(at, head.last_at)
+    seq = head.seq + 1
+    body: dict[str, Canonical] = {
+        "seq": seq,
+        "at": audit_chain.stamp(at),
+        "kind": kind,
+        "by": audit_chain.author(by),
+    }
+    if subject:
+        body["subject"] = subject
+    if facts:
+        body["facts"] = facts
+    if personal:
+        body["personal"] = {
+            field: audit_chain.commitment(salt, field, value) for field, (salt, value) in personal.items()
+        }
+    text = audit_chain.salted(body)
+    head.seq, head.hash, head.last_at = (
+        seq,
+        audit_chain.link(head.hash or audit_chain.START, audit_chain.digest(text)),
+        at,
+    )
+    session.defer(
+        _INSERT_ENTRY,
+        {
+            "group_id": group_id,
+            "seq": seq,
+            "at": at,
+            "by": by,
+            "kind": kind,
+            "subject": subject,
+            "body": text,
+            "hash": head.hash,
+        },
+    )
+    for field, (salt, value) in (personal or {}).items():
+        session.defer(
+            _INSERT_OPENING, {"group_id": group_id, "seq": seq, "field": field, "salt": salt, "value": value}
+        )
+    session.at_end((append, group_id), lambda: _move_head(session, group_id, head))
+    if kind in pinned_card.SHOWN or kind.startswith("action."):
+        pinned_card.refresh(session, group_id)
+    elif kind.startswith("objection."):
+        pinned_card.refresh_agenda(session, group_id)
+    if kind.startswith("decision."):
+        webhooks.compare_soon(session, group_id, subject, at)
+    return seq
+
+
+def _move_head(session: Session, group_id: int, head: _Head) -> None:
+    session.exec(
+        _MOVE_HEAD,
+        params={"group": group_id, "to_seq": head.seq, "to_hash": head.hash, "to_at": head.last_at},
+    )
+
+
+def last_at(session: Session, group_id: int) -> datetime | None:
+    """Return the time of the group's last entry in this batch, or None if the batch has none."""
+    head: _Head | None = session.shared.get(append, {}).get(group_id)
+    return head.last_at if head else None
+
+
+def newest(session: Session) -> tuple[int, int, str, datetime] | None:
+    """Return the group id, number, hash and time of the last entry of one group in this batch."""
+    heads: dict[int, _Head] = session.shared.get(append, {})
+    return next(((group_id, head.seq, head.hash, head.last_at) for group_id, head in heads.items()), None)
+
+
+class CallLike(Protocol):
+    """What `note` needs of a `bot.framework.feature.Call`."""
+
+    @property
+    def tx(self) -> Session: ...
+    @property
+    def at(self) -> datetime: ...
+    @property
+    def key(self) -> Callable[[], str]: ...
+    @property
+    def seat_or_none(self) -> Seat | None: ...
+
+
+class HasShortId(Protocol):
+    """An entity of a group that has a short id."""
+
+    @property
+    def group_id(self) -> int: ...
+    @property
+    def short(self) -> str: ...
+
+
+class NewThing(NamedTuple):
+    """The subject of an entry that has no stored row."""
+
+    group_id: int
+    short: str
+
+
+FOR_MEMBERS = "members"
+"""The personal field that holds the facts which only members may read."""
+BY_OTHER_GROUP = "by_other_group"
+"""The fact that marks an entry as another group's act."""
+CALLER = 0
+"""Stands for the participant number of whoever runs the command."""
+
+
+def note(
+    call: CallLike,
+    kind: str,
+    about: HasShortId,
+    facts: Mapping[str, Canonical] | None = None,
+    *,
+    by: int | None = CALLER,
+    members: Mapping[str, Canonical] | None = None,
+    **texts: str,
+) -> int:
+    """Append an entry about an entity, and return its number.
+
+    `by` is the caller, another participant's number, or None for the system. `texts` are what people wrote. They are
+    stored beside the entry as personal values, and so are the facts that only `members` may read.
+    """
+    if by == CALLER:
+        by = call.seat_or_none.number if call.seat_or_none else None
+    if members:
+        texts[FOR_MEMBERS] = audit_chain.canonical(members)
+    personal = {field: (call.key(), text) for field, text in texts.items() if text}
+    return append(
+        call.tx, about.group_id, kind, call.at, by=by, subject=about.short, facts=facts, personal=personal
+    )
+
+
+# Reading
+
+
+def done(
+    session: Session, group_id: int, seat: Seat, kinds: tuple[str, ...], since: datetime, at: datetime
+) -> tuple[int, bool]:
+    """Count a member's entries of the given kinds from `since` on, and return whether they are still new at `at`."""
+    entry_count = select(func.count()).where(
+        Entry.group_id == group_id, Entry.by == seat.number, Entry.at >= since, col(Entry.kind).in_(kinds)
+    )
+    is_new_member = sa.exists().where(SEAT.c.id == seat.id, is_new(at - NEW_FOR))
+    count, is_still_new = session.exec(sa.select(entry_count.scalar_subquery(), is_new_member)).one()
+    return count, is_still_new
+
+
+def entries(session: Session, group_id: int, after: int = 0) -> Iterator[Entry]:
+    """Yield the entries whose number is above `after`, oldest first."""
+    query = select(Entry).where(Entry.group_id == group_id, Entry.seq > after).order_by(col(Entry.seq))
+    with session.exec(query) as rows:  # Closes the cursor even if the caller stops early.
+        yield from rows.yield_per(BATCH_SIZE)
+
+
+def latest(
+    session: Session, group_id: int, about: str = "", before: int = 2**31 - 1, most: int = 10
+) -> list[Entry]:
+    """List the entries whose number is below `before`, newest first. `about` limits them to one short id."""
+    query = select(Entry).where(Entry.group_id == group_id, Entry.seq < before)
+    if about:
+        query = query.where(Entry.subject == about)
+    return list(session.exec(query.order_by(col(Entry.seq).desc()).limit(most)))
+
+
+def between(session: Session, group_id: int, after: int, before: int, most: int) -> list[Entry]:
+    """List the entries strictly between two numbers, oldest first. Votes are left out: there may be thousands."""
+    is_vote = col(Entry.kind).startswith("ballot.")
+    query = select(Entry).where(Entry.group_id == group_id, Entry.seq > after, Entry.seq < before, ~is_vote)
+    return list(session.exec(query.order_by(col(Entry.seq)).limit(most)))
+
+
+def latest_of_kind(session: Session, group_id: int, about: str, kind: str) -> Entry | None:
+    """Return the newest entry of a kind about a short id."""
+    query = select(Entry).where(Entry.group_id == group_id, Entry.subject == about, Entry.kind == kind)
+    return session.exec(query.order_by(col(Entry.seq).desc()).limit(1)).first()
+
+
+def last_actor(session: Session, group_id: int, about: str) -> int:
+    """Return the number of the participant who last acted on a short id. There must be one."""
+    query = select(Entry).where(
+        Entry.group_id == group_id, Entry.subject == about, col(Entry.by).is_not(None)
+    )
+    entry = session.exec(query.order_by(col(Entry.seq).desc()).limit(1)).one()
+    assert entry.by is not None
+    return entry.by
+
+
+def happened_since(session: Session, group_id: int, kind: str, since: datetime) -> int:
+    """Count the system's entries of a kind after a given time."""
+    query = select(func.count()).where(
+        Entry.group_id == group_id, col(Entry.by).is_(None), Entry.at > since, Entry.kind == kind
+    )
+    return session.exec(query).one()
+
+
+def by_hash(session: Session, group_id: int, hash: str) -> Entry | None:
+    """Return the group's entry with this hash."""
+    return session.exec(select(Entry).where(Entry.group_id == group_id, Entry.hash == hash).limit(1)).first()
+
+
+def hash_of(session: Session, group_id: int, seq: int) -> str | None:
+    """Return the stored hash of an entry."""
+    return session.exec(select(Entry.hash).where(Entry.group_id == group_id, Entry.seq == seq)).first()
+
+
+def hidden(session: Session, group_id: int, public_from: datetime) -> set[str]:
+    """Return the short ids of what existed before the group became public, and of what later resulted from it."""
+    earlier = select(Entry.subject).where(
+        Entry.group_id == group_id, Entry.at < public_from, Entry.subject != ""
+    )
+    found = set(session.exec(earlier.distinct()))
+    # Quotes within texts are escaped, so this matches only a real JSON key.
+    names_poll = col(Entry.body).contains('"poll":"')
+    later = select(Entry).where(Entry.group_id == group_id, Entry.at >= public_from, names_poll)
+    for entry in session.exec(later.order_by(col(Entry.seq))):
+        if json.loads(entry.body)["facts"].get("poll") in found:
+            found.add(entry.subject)
+    return found - {""}
+
+
+def head(session: Session, group_id: int) -> tuple[int, str]:
+    """Return the number of a group's entries and the hash of the last."""
+    query = sa.select(GROUP.c.seq, GROUP.c.hash).where(GROUP.c.id == group_id)
+    count, last_hash = session.exec(query).one()
+    return count, last_hash or audit_chain.START
+
+
+def name_of(session: Session, group_id: int, participant: int) -> str | None:
+    """Return a participant's latest name, which is empty once they are erased."""
+    theirs = SEAT.c.group_id == group_id, SEAT.c.number == participant
+    query = sa.select(SEAT.c.name).where(*theirs).order_by(SEAT.c.id.desc()).limit(1)
+    return session.scalars(query).first()
+
+
+def names(session: Session, group_id: int) -> dict[int, str]:
+    """Return the participants' latest names by number. A name is empty once its participant is erased."""
+    query = sa.select(SEAT.c.number, SEAT.c.name).where(SEAT.c.group_id == group_id).order_by(SEAT.c.id)
+    return {row.number: row.name for row in session.exec(query).all()}
+
+
+# Personal values
+
+_opening = OPENING.alias()
+
+
+def opened_text(
+    group: sa.ColumnElement[Any], seq: sa.ColumnElement[Any], field: str
+) -> sa.ColumnElement[str]:
+    """Build a column with a personal value of an entry, for another query. It is empty once erased."""
+    text = (
+        sa.select(_opening.c.value)
+        .where(_opening.c.group_id == group, _opening.c.seq == seq, _opening.c.field == field)
+        .correlate(group.table)
+        .scalar_subquery()
+    )
+    return sa.func.coalesce(text, "")
+
+
+def opening(session: Session, group_id: int, seq: int, field: str) -> str | None:
+    """Return a personal value of an entry, or None once it is erased."""
+    query = select(OpeningRow.value).where(
+        OpeningRow.group_id == group_id, OpeningRow.seq == seq, OpeningRow.field == field
+    )
+    return session.exec(query).first()
+
+
+class Opening(NamedTuple):
+    """A personal value, and the body of the entry that holds its hash."""
+
+    seq: int
+    field: str
+    salt: str
+    value: str
+    body: str
+
+
+def openings(session: Session, group_id: int, after: int = 0) -> Iterator[Opening]:
+    """Yield the remaining personal values of the entries whose number is above `after`, oldest first."""
+    entry = (ENTRY.c.group_id == OPENING.c.group_id) & (ENTRY.c.seq == OPENING.c.seq)
+    columns = (OPENING.c.seq, OPENING.c.field, OPENING.c.salt, OPENING.c.value, ENTRY.c.body)
+    query = sa.select(*columns).join_from(OPENING, ENTRY, entry)
+    statement = query.where(OPENING.c.group_id == group_id, OPENING.c.seq > after).order_by(OPENING.c.seq)
+    with session.exec(statement) as rows:  # Closes the cursor even if the caller stops early.
+        yield from (Opening(*row) for row in rows)

@@ -1,0 +1,177 @@
+"""Every version of each group's charter, and the version under which each poll was opened."""
+
+from datetime import datetime
+from typing import NamedTuple
+
+import sqlalchemy as sa
+from sqlmodel import Field, col, select
+from sqlmodel.sql.expression import SelectOfScalar
+
+from bot.i18n import Text
+from storage.db.base import KeptText, Model, moment, personal, table
+from storage.db.session import Session
+from storage.db.upsert import upsert
+from storage.polls.polls import POLL
+from storage.polls.voter_rolls import roll_id
+
+
+class StoredCharter(Model, table=True):
+    """A proposed or adopted charter.
+
+    `version` is set on adoption, and the highest version is in force. `rules` is JSON and never changes, because
+    polls refer to it for the rules under which they were opened.
+    """
+
+    __tablename__ = "charter"
+    __table_args__ = (sa.UniqueConstraint("group_id", "version"),)
+
+    id: int = Field(default=None, primary_key=True)
+    key: KeptText = Field(unique=True)
+    group_id: int = Field(foreign_key="group.id", index=True)
+    version: int | None = None
+    preset: KeptText
+    overrides: KeptText
+    """As they were typed, or empty."""
+    rules: KeptText
+    proposer: int = personal(Text("charters that you proposed"), kept=True)
+    """The number of the participant who proposed it."""
+    proposed_at: datetime = moment()
+    adopted_at: datetime | None = moment(default=None, nullable=True)
+
+
+class PollCharterRow(Model, table=True):
+    """The link between a poll and the charter under which it was opened."""
+
+    __tablename__ = "poll_charter"
+    __table_args__ = ({"sqlite_with_rowid": False},)
+
+    poll_id: int = Field(foreign_key="poll.id", primary_key=True)
+    charter_id: int = Field(foreign_key="charter.id")
+    kind: KeptText
+    """The kind of poll, as the charter names it, or empty."""
+    applies: bool
+    """Whether its rules bind the poll. They do not bind a non-binding poll with its own method."""
+
+
+CHARTER = table(StoredCharter)
+POLL_CHARTER = table(PollCharterRow)
+
+
+class PollCharter(NamedTuple):
+    """The charter of a poll."""
+
+    version: int
+    rules: str
+    kind: str
+    applies: bool
+
+
+def _select_adopted(group_id: int | sa.BindParameter[int]) -> SelectOfScalar[StoredCharter]:
+    is_adopted = col(StoredCharter.version).is_not(None)
+    return select(StoredCharter).where(StoredCharter.group_id == group_id, is_adopted)
+
+
+def history(session: Session, group_id: int) -> list[StoredCharter]:
+    """List a group's adopted charters, oldest first."""
+    return list(session.exec(_select_adopted(group_id).order_by(col(StoredCharter.version))))
+
+
+_IN_FORCE = _select_adopted(sa.bindparam("group_id")).order_by(col(StoredCharter.version).desc()).limit(1)
+
+
+def in_force(session: Session, group_id: int) -> StoredCharter:
+    """Return a group's current charter. Every group has one."""
+    return session.exec(_IN_FORCE, params={"group_id": group_id}).one()
+
+
+def find_in_force_at(session: Session, group_id: int, at: datetime) -> StoredCharter | None:
+    """Return the charter that was in force at a time, or None if the group did not exist."""
+    query = _select_adopted(group_id).where(col(StoredCharter.adopted_at) <= at)
+    return session.exec(query.order_by(col(StoredCharter.version).desc()).limit(1)).first()
+
+
+def by_key(session: Session, key: str) -> StoredCharter | None:
+    """Return the charter with this key, adopted or not, or None."""
+    return session.exec(select(StoredCharter).where(StoredCharter.key == key)).first()
+
+
+def begin(
+    session: Session, key: str, group_id: int, preset: str, overrides: str, rules: str, at: datetime
+) -> None:
+    """Store the first charter of a new group, as proposed by its founder."""
+    propose(session, key, group_id, preset, overrides, rules, 1, at)
+    adopt(session, key, 1, at)
+
+
+def propose(
+    session: Session,
+    key: str,
+    group_id: int,
+    preset: str,
+    overrides: str,
+    rules: str,
+    proposer: int,
+    at: datetime,
+) -> None:
+    """Store a charter that has not been adopted yet."""
+    session.add(
+        StoredCharter(
+            key=key,
+            group_id=group_id,
+            preset=preset,
+            overrides=overrides,
+            rules=rules,
+            proposer=proposer,
+            proposed_at=at,
+        )
+    )
+
+
+def adopt(session: Session, key: str, version: int, at: datetime) -> None:
+    """Put the proposed charter with this key into force as a new version."""
+    charter = session.exec(select(StoredCharter).where(StoredCharter.key == key)).one()
+    charter.version, charter.adopted_at = version, at
+
+
+# Polls and their charters
+
+
+def open_under(session: Session, poll_id: int, charter_id: int, kind: str, *, applies: bool) -> None:
+    """Set the charter of a poll.
+
+    A later call replaces an earlier one, because a scheduled poll follows the charter that is in force when it
+    opens.
+    """
+    session.exec(
+        upsert(session, PollCharterRow),
+        params={"poll_id": poll_id, "charter_id": charter_id, "kind": kind, "applies": applies},
+    )
+
+
+_OF_POLL = (
+    sa.select(CHARTER.c.version, CHARTER.c.rules, POLL_CHARTER.c.kind, POLL_CHARTER.c.applies)
+    .join(CHARTER, CHARTER.c.id == POLL_CHARTER.c.charter_id)
+    .where(POLL_CHARTER.c.poll_id == roll_id(sa.bindparam("poll_id")))
+)
+
+
+def of_poll(session: Session, poll_id: int) -> PollCharter:
+    """Return the charter of a poll. An item has the charter of its multipart poll."""
+    return PollCharter(*session.exec(_OF_POLL, params={"poll_id": poll_id}).one())
+
+
+def count_polls(session: Session, group_id: int, charter_id: int) -> int:
+    """Count the polls that were opened under a charter and have not been cancelled."""
+    polls = sa.select(sa.func.count()).join_from(POLL, POLL_CHARTER, POLL_CHARTER.c.poll_id == POLL.c.id)
+    query = polls.where(
+        POLL.c.group_id == group_id,
+        POLL_CHARTER.c.charter_id == charter_id,
+        POLL.c.state != "withdrawn",
+    )
+    return session.scalars(query).one()
+
+
+def get_for_poll(session: Session, poll_id: int) -> StoredCharter:
+    """Return the charter that was in force when a poll was created."""
+    query = select(StoredCharter).join(PollCharterRow).where(PollCharterRow.poll_id == poll_id)
+    return session.exec(query).one()

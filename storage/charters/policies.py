@@ -1,0 +1,146 @@
+"""A group's participation policy: its terms, and the questions that it asks of each proposal and each member."""
+
+from datetime import datetime
+from typing import Final, NamedTuple
+
+import sqlalchemy as sa
+from dateutil.relativedelta import relativedelta
+from sqlmodel import Field, col, select
+
+from bot.i18n import Text
+from storage.audit import opened_text
+from storage.db.base import KeptText, Model, moment, personal, table
+from storage.db.session import Session
+from storage.db.upsert import upsert
+from storage.engine import outbox
+from storage.groups.tables import GROUP, PRESENT, SEAT, SITTING, GroupRow, SeatRow, in_own_groups
+
+YEARLY: Final = "words yearly"
+"""The timer that fires when a member's statement is a year old. Its subject is "group/participant"."""
+
+
+class OwnTexts(NamedTuple):
+    """A snapshot of the three texts, which Undo keeps. Each may be empty."""
+
+    terms: str
+    proposal_question: str
+    member_question: str
+
+
+def of_group(session: Session, group_id: int) -> OwnTexts:
+    """Return a group's participation policy."""
+    query = select(GroupRow.terms, GroupRow.proposal_question, GroupRow.member_question)
+    return OwnTexts(*session.exec(query.where(GroupRow.id == group_id)).one())
+
+
+# For each proposal
+
+
+class ProposalAnswerRow(Model, table=True):
+    """The group's question when a poll was posted. `seq` is the audit entry with the answer, or 0."""
+
+    __tablename__ = "proposal_answer"
+
+    poll_id: int = Field(foreign_key="poll.id", primary_key=True)
+    group_id: int
+    question: KeptText
+    seq: int
+
+
+class ProposalAnswer(NamedTuple):
+    """The question about a proposal, with the text of its answer."""
+
+    question: str
+    seq: int
+    text: str
+    """Empty if there is no answer, or it was erased."""
+
+
+ANSWER = table(ProposalAnswerRow)
+
+
+def ask_proposal(session: Session, group_id: int, poll_id: int, question: str) -> None:
+    """Attach the group's question to a new poll."""
+    session.add(ProposalAnswerRow(poll_id=poll_id, group_id=group_id, question=question, seq=0))
+
+
+def of_poll(session: Session, poll_id: int) -> ProposalAnswer | None:
+    """Return the question and answer of a poll, or None if the group had no question when it was posted."""
+    text = opened_text(ANSWER.c.group_id, ANSWER.c.seq, "text")
+    query = sa.select(ANSWER.c.question, ANSWER.c.seq, text).where(ANSWER.c.poll_id == poll_id)
+    row = session.exec(query).first()
+    return ProposalAnswer(*row) if row else None
+
+
+def answer_proposal(session: Session, poll_id: int, entry: int) -> None:
+    """Record the audit entry that holds the answer about a poll."""
+    session.get_one(ProposalAnswerRow, poll_id).seq = entry
+
+
+# For each member
+
+
+class AskedMemberRow(Model, table=True):
+    """An open request to a member to make or confirm their statement of interest."""
+
+    __tablename__ = "asked_member"
+
+    group_id: int = Field(foreign_key="group.id", primary_key=True)
+    participant: int = personal(Text("questions about your statement of interest"), primary_key=True)
+    since: datetime = moment()
+
+
+class AskedMember(NamedTuple):
+    """An open request to a member, with the group's question."""
+
+    group_id: int
+    participant: int
+    since: datetime
+    question: str
+
+
+ASKED = table(AskedMemberRow)
+WAITING = in_own_groups(ASKED, ASKED.c.participant == SEAT.c.number)
+"""For `Overview.sought`."""
+
+
+def ask_member(session: Session, group_id: int, participant: int, at: datetime) -> None:
+    """Ask a member for their statement, replacing any open request."""
+    request = {"group_id": group_id, "participant": participant, "since": at}
+    session.exec(upsert(session, AskedMemberRow), params=request)
+
+
+def is_asked(session: Session, group_id: int, participant: int) -> bool:
+    """Return whether a member has an open request."""
+    return session.get(AskedMemberRow, (group_id, participant)) is not None
+
+
+def of_person(session: Session, person_id: int) -> list[AskedMember]:
+    """List a person's open requests in the groups in which they are present."""
+    is_addressee = (SEAT.c.group_id == ASKED.c.group_id) & (SEAT.c.number == ASKED.c.participant)
+    query = (
+        sa.select(ASKED.c.group_id, ASKED.c.participant, ASKED.c.since, GROUP.c.member_question)
+        .join_from(SEAT, ASKED, is_addressee)
+        .join(GROUP, GROUP.c.id == ASKED.c.group_id)
+        .where(SEAT.c.person_id == person_id, PRESENT)
+    )
+    return [AskedMember(*row) for row in session.exec(query).all()]
+
+
+def members(session: Session, group_id: int) -> list[tuple[int, int]]:
+    """List the participant number and person id of each current member."""
+    query = select(SeatRow.number, SeatRow.person_id).where(SeatRow.group_id == group_id, SITTING)
+    return [(number, person_id) for number, person_id in session.exec(query).all()]
+
+
+def member_answered(session: Session, group_id: int, participant: int, at: datetime) -> None:
+    """Close a member's open request, and ask again in a year."""
+    own = col(AskedMemberRow.group_id) == group_id, col(AskedMemberRow.participant) == participant
+    session.exec(sa.delete(AskedMemberRow).where(*own))
+    ask_in_a_year(session, group_id, participant, at)
+
+
+def ask_in_a_year(session: Session, group_id: int, participant: int, at: datetime) -> None:
+    """Schedule the next request to a member for a year after a given time."""
+    outbox.cancel_timers(session, YEARLY, f"{group_id}/{participant}")
+    outbox.add_timer(session, YEARLY, f"{group_id}/{participant}", at + relativedelta(years=1))

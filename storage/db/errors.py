@@ -1,0 +1,144 @@
+"""Faults of the database itself, in words that tell the operator what to do."""
+
+from __future__ import annotations
+
+from enum import StrEnum
+
+from sqlalchemy.engine import ExceptionContext
+from sqlalchemy.exc import DBAPIError
+from sqlalchemy.orm.exc import StaleDataError
+
+from bot.i18n import Text
+from bot.ports import Unavailable
+
+
+class Kind(StrEnum):
+    LOCKED = "locked"
+    IN_USE = "in_use"
+    READ_ONLY = "read_only"
+    FULL = "full"
+    FAILING = "failing"
+    DAMAGED = "damaged"
+    FOREIGN = "foreign"
+    NEWER = "newer"
+    OLDER = "older"
+    COPY = "copy"
+    UNREACHABLE = "unreachable"
+
+
+class StorageTrouble(Unavailable):
+    """The database cannot be used; `str()` is one or two sentences for the operator."""
+
+    def __init__(self, kind: Kind, message: str) -> None:
+        super().__init__(message)
+        self.kind = kind
+        self.told = _UNWRITTEN.get(kind)
+
+
+_UNWRITTEN = {
+    Kind.FULL: Text(
+        "I could not save this, because the disk is full. What was saved before is safe. Please try again later."
+    ),
+    Kind.FAILING: Text(
+        "I could not save this, because the disk refuses it. What was saved before is safe. Please try again later."
+    ),
+    Kind.READ_ONLY: Text(
+        "I could not save this, because the database is read-only. What was saved before is safe. Please try later."
+    ),
+}
+"""What people read of it."""
+
+_SIGNS = (
+    (
+        ("database is locked", "database table is locked"),
+        Kind.LOCKED,
+        "The database is locked by another program. Close it (or wait for its backup to end), then try again.",
+    ),
+    (
+        ("readonly database", "read-only"),
+        Kind.READ_ONLY,
+        "The database cannot be written to. Give this user write permission on the file and on its folder.",
+    ),
+    (
+        ("database or disk is full", "no space left"),
+        Kind.FULL,
+        "The disk is full. Free some space, then try again; nothing that was accepted is lost.",
+    ),
+    (
+        ("disk i/o error",),
+        Kind.FAILING,
+        "The disk refuses to write the database. Look at the disk and at this user's quota. What was accepted is safe.",
+    ),
+    (
+        ("malformed", "not a database", "file is encrypted"),
+        Kind.DAMAGED,
+        "The database file is damaged. Stop Convenor, keep a copy of the file, and restore the last backup.",
+    ),
+    (
+        ("unable to open database file",),
+        Kind.UNREACHABLE,
+        "The database file cannot be opened. Check that its folder exists and that this user may write there.",
+    ),
+)
+
+
+def trouble_of(fault: BaseException) -> StorageTrouble | None:
+    """The trouble behind a driver's exception, if it is one that an operator can mend."""
+    fault = _unwrapped(fault)
+    module = type(fault).__module__.partition(".")[0]
+    if module not in ("sqlite3", "psycopg", "sqlalchemy"):
+        return None
+    text = str(fault).lower()
+    for signs, kind, message in _SIGNS:
+        if any(sign in text for sign in signs):
+            return StorageTrouble(kind, message)
+    if module == "psycopg" and type(fault).__name__ in (
+        "OperationalError",
+        "AdminShutdown",
+        "ConnectionTimeout",
+    ):
+        return StorageTrouble(
+            Kind.UNREACHABLE,
+            "The PostgreSQL server cannot be reached. Check that it runs, and the database URL.",
+        )
+    return None
+
+
+def _unwrapped(fault: BaseException) -> BaseException:
+    """Return the driver's own exception, if SQLAlchemy has wrapped one."""
+    return (fault.orig or fault) if isinstance(fault, DBAPIError) else fault
+
+
+def of_driver(fault: BaseException) -> bool:
+    return type(_unwrapped(fault)).__module__.startswith("psycopg")
+
+
+def try_again(fault: BaseException) -> bool:
+    """Return whether repeating the transaction may succeed.
+
+    It may after a serialisation failure, a deadlock or a lost connection, and if another instance was first to insert
+    the same row or has deleted a row that this transaction changes.
+    """
+    if isinstance(fault, StaleDataError):
+        return True
+    fault = _unwrapped(fault)
+    state = getattr(fault, "sqlstate", None)
+    return of_driver(fault) and (
+        state in ("40001", "40P01", "57P01", "23505")
+        or (state is None and type(fault).__name__ in ("OperationalError", "InterfaceError"))
+    )
+
+
+def hide_values(context: ExceptionContext) -> None:
+    """Remove stored values from the message of a PostgreSQL error. It is a listener for `handle_error`.
+
+    `hide_parameters` does not cover the server's own text, such as "DETAIL: Failing row contains (…)".
+    """
+    error = context.original_exception
+    diagnostic = getattr(error, "diag", None)
+    if diagnostic is None or not diagnostic.sqlstate:
+        return
+    # The primary message of a data exception (class 22) quotes the rejected value, too.
+    message = "invalid value" if diagnostic.sqlstate.startswith("22") else diagnostic.message_primary
+    for each in filter(None, (error, context.sqlalchemy_exception)):
+        each.args = (f"({type(error).__name__}) {message}",)

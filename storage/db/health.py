@@ -1,0 +1,241 @@
+"""Checks a database for `convenor check`. Changes nothing."""
+
+from __future__ import annotations
+
+import shutil
+import sqlite3
+from collections.abc import Iterator, Sequence
+from contextlib import closing
+from datetime import datetime, timedelta
+from itertools import groupby
+from typing import Any
+
+import sqlalchemy as sa
+
+from bot.addresses import ChannelRef
+from bot.models import audit_chain
+from bot.models.members import Stage
+from bot.ports import Finding
+from storage.audit import ENTRY
+from storage.db import restore_check
+from storage.db.base import metadata
+from storage.db.database import Database, as_trouble, head_version
+from storage.db.errors import Kind, StorageTrouble
+from storage.db.restore_check import last_moment
+from storage.engine import vault
+from storage.engine.outages import OUTAGE
+from storage.engine.outbox import OUTBOX, OutboxState
+from storage.groups.tables import COORDINATES, GROUP, HOME, SEAT
+
+ROOM = 100 * 2**20
+"""Bytes that a disk should have free."""
+SLACK = timedelta(minutes=2)
+"""Clocks may differ by so much."""
+READ_AT_ONCE = 1000
+_MEETS = GROUP.c.stage != Stage.CLOSED.value
+
+
+def findings(database: Database, now: datetime) -> Iterator[Finding]:
+    """All findings. Ends early if the database cannot be read."""
+    path = database.path
+    if path is not None:
+        if not path.parent.is_dir():
+            yield Finding(
+                "database",
+                f"the folder {path.parent} does not exist",
+                "Make it, or set CONVENOR_DATABASE_URL.",
+            )
+            return
+        yield _room(database)
+        if not path.exists():
+            yield Finding("database", f"{path} will be made at the first start")
+            return
+    try:
+        version, head = database.version(), head_version()
+        if version is None:
+            yield Finding("database", "empty; its tables will be made at the first start")
+            return
+        yield _version(version, head)
+        if database.sqlite:
+            yield from _file(database)
+        if version == head:
+            if (since := restore_check.lost_since(database)) is not None:
+                yield Finding(
+                    "copy", f"this is a copy of {restore_check.named(since)}", "Run: convenor restore"
+                )
+            yield from _contents(database, now)
+    except StorageTrouble as trouble:
+        yield Finding("database", "cannot be used", str(trouble))
+
+
+def homes(database: Database, platform: str) -> list[ChannelRef]:
+    """The channels of groups on a platform. None if the database cannot be read."""
+    there = sa.select(HOME.c.channel).join(GROUP, GROUP.c.id == HOME.c.group_id)
+    there = there.where(HOME.c.channel.like(f"{platform}:%"), _MEETS).order_by(HOME.c.channel)
+    return [ChannelRef.parse(home) for (home,) in _read(database, there)]
+
+
+def coordinators(database: Database) -> list[tuple[str, int]]:
+    """The name of each group that is not closed, and how many coordinate it. None if the database cannot be read."""
+    number = sa.select(sa.func.count()).select_from(SEAT).where(SEAT.c.group_id == GROUP.c.id, COORDINATES)
+    groups = sa.select(GROUP.c.name, number.scalar_subquery()).where(_MEETS).order_by(GROUP.c.name)
+    return [(name, count) for name, count in _read(database, groups)]
+
+
+def secret_key(database: Database, secret: str | None) -> Iterator[Finding]:
+    """Whether CONVENOR_SECRET_KEY opens all that is kept encrypted. Nothing while there is no such thing."""
+    encrypted = sa.select(vault.VAULT.c.value).where(~vault.VAULT.c.space.startswith(vault.PLAIN))
+    values = [value for (value,) in _read(database, encrypted)]
+    if unread := vault.count_unreadable(values, secret):
+        yield Finding(
+            "secret key",
+            f"{unread:,} of {len(values):,} stored addresses and tokens cannot be read with it",
+            "Put the earlier CONVENOR_SECRET_KEY back, from your copy of the file .env.",
+        )
+    elif values:
+        yield Finding("secret key", "it opens all stored addresses and tokens")
+
+
+def _read(database: Database, query: sa.Executable) -> Sequence[Sequence[Any]]:
+    if database.path is not None and not database.path.exists():
+        return []
+    try:
+        if database.version() != head_version():
+            return []
+        with as_trouble(), database.engine.connect() as connection:
+            return connection.execute(query).all()
+    except StorageTrouble:
+        return []
+
+
+def _room(database: Database) -> Finding:
+    assert database.path is not None
+    free = shutil.disk_usage(database.path.parent).free
+    space = f"{free // 2**20:,} MiB are free"
+    return Finding(
+        "disk", space, "" if free >= ROOM else "Free some space: 100 MiB are the least to run with."
+    )
+
+
+def _version(version: str, head: str) -> Finding:
+    difference = f"its version is {version}, ours is {head}"
+    if version < head:
+        return Finding("version", difference, "Run: convenor migrate")
+    if version > head:
+        return Finding("version", difference, "Update Convenor, or use a copy of the database from before.")
+    return Finding("version", f"{version}, which is ours")
+
+
+def _file(database: Database) -> Iterator[Finding]:
+    """Checks the file of an SQLite database."""
+    try:
+        database.take()
+    except StorageTrouble as trouble:
+        if trouble.kind is not Kind.IN_USE:
+            raise
+        yield Finding("lock", "a Convenor is running on this database")
+    else:
+        database.release()
+        yield Finding("lock", "no Convenor is running on this database")
+    with closing(database.connect(writes=True)) as connection, as_trouble():
+        mode = connection.execute("PRAGMA journal_mode").fetchone()[0]
+        yield Finding(
+            "journal",
+            f"write-ahead log ({mode})" if mode == "wal" else f"no write-ahead log is possible here ({mode})",
+            "" if mode == "wal" else "Keep the database on a disk of this machine, not on a network share.",
+        )
+        yield _quick(connection)
+
+
+def _quick(connection: sqlite3.Connection) -> Finding:
+    faults = [row[0] for row in connection.execute("PRAGMA quick_check(3)") if row[0] != "ok"]
+    torn = connection.execute("PRAGMA foreign_key_check").fetchall()
+    if faults or torn:
+        fault = f"{faults[0]}" if faults else f"{len(torn)} rows refer to nothing"
+        return Finding(
+            "contents", fault, "Stop Convenor, keep a copy of the file, and restore the last backup."
+        )
+    return Finding("contents", "every page and every reference is whole")
+
+
+def _contents(database: Database, now: datetime) -> Iterator[Finding]:
+    """Checks the tables, the time of the last entry, and each group's record."""
+    if lacking := _lacking(database):
+        yield Finding(
+            "tables",
+            f"this version misses {', '.join(lacking[:3])}",
+            "Use the Convenor that made this database, or restore a copy.",
+        )
+        return
+    last = last_moment(database)
+    if last is not None and last > now + SLACK:
+        yield Finding(
+            "clock",
+            f"the last entry was written at {last:%Y-%m-%d %H:%M} UTC, which is still to come",
+            "Set this machine's clock. If time was tried out here with /time, start with another database.",
+        )
+    with as_trouble(), database.engine.connect() as connection:
+        yield from _messages(connection)
+        yield from _records(connection)
+
+
+def _messages(connection: sa.Connection) -> Iterator[Finding]:
+    """Outages, and messages that were given up."""
+    for place, since, why in connection.execute(sa.select(OUTAGE.c.place, OUTAGE.c.since, OUTAGE.c.why)):
+        yield Finding(
+            place.rstrip(":/"),
+            f"takes no messages since {since:%Y-%m-%d %H:%M} UTC: {why}",
+            "They wait, and are posted when it answers. See below whether it accepts our token.",
+        )
+    states = sa.select(OUTBOX.c.state, sa.func.count()).group_by(OUTBOX.c.state)
+    counts: dict[str, int] = {each.state: each[1] for each in connection.execute(states)}
+    waiting, parked = (
+        counts.get(OutboxState.PENDING, 0) + counts.get(OutboxState.SENDING, 0),
+        counts.get(OutboxState.PARKED, 0),
+    )
+    mend = "The coordinators of these groups see why in /inbox, and can post them again." if parked else ""
+    yield Finding("messages", f"{waiting} wait, {parked} could not be posted", mend)
+
+
+def _lacking(database: Database) -> list[str]:
+    """Missing tables and columns."""
+    import storage.db.registry  # noqa: F401 - every table, whichever feature is loaded
+
+    with as_trouble(), database.engine.connect() as connection:
+        looked = sa.inspect(connection)
+        there = {
+            name: {column["name"] for column in looked.get_columns(name)} for name in looked.get_table_names()
+        }
+    lacking = (
+        f"{name}.{column.name}" if name in there else name
+        for name, table in metadata.tables.items()
+        for column in table.columns
+        if column.name not in there.get(name, ())
+    )
+    return list(dict.fromkeys(lacking))
+
+
+def _records(connection: sa.Connection) -> Iterator[Finding]:
+    """Checks each group's record. All entries are read in one query: there may be thousands of groups."""
+    entries = connection.execution_options(yield_per=READ_AT_ONCE).execute(
+        sa.select(GROUP.c.id, GROUP.c.name, GROUP.c.seq, GROUP.c.hash, ENTRY.c.body, ENTRY.c.hash)
+        .outerjoin(ENTRY, ENTRY.c.group_id == GROUP.c.id)
+        .order_by(GROUP.c.id, ENTRY.c.seq)
+    )
+    whole = count = 0
+    for (_, name, seq, head), own in groupby(entries, key=lambda row: tuple(row[:4])):
+        result = audit_chain.verify((body, digest) for *_, body, digest in own if body is not None)
+        if isinstance(result, audit_chain.Intact) and (result.count, result.head) == (
+            seq,
+            head or audit_chain.START,
+        ):
+            whole, count = whole + 1, count + seq
+            continue
+        broken = result.seq if isinstance(result, audit_chain.Broken) else min(result.count, seq) + 1
+        yield Finding(
+            f"record of “{name}”",
+            f"entry {broken} is missing or was changed",
+            "Keep a copy of the database, compare it with the last backup, and tell the group.",
+        )
+    groups = f"{whole:,} {'group' if whole == 1 else 'groups'}"
+    yield Finding("records", f"{count:,} entries of {groups}, complete and unchanged")

@@ -1,0 +1,283 @@
+"""Decisions: what a group adopted by a poll, or what a facilitator declared, and its later status.
+
+The rationale of a declared outcome is stored with an audit entry, where it can be erased.
+"""
+
+from datetime import datetime
+from enum import StrEnum
+from typing import Any
+
+import sqlalchemy as sa
+from sqlmodel import Field
+
+from bot.i18n import Text
+from storage.audit import opened_text
+from storage.db.base import (
+    KeptStrings,
+    KeptText,
+    Model,
+    ReadModel,
+    enum,
+    moment,
+    personal,
+    short_id,
+    strings,
+    table,
+)
+from storage.db.session import Session
+from storage.groups.tables import (
+    FACILITATES,
+    PRESENT,
+    SEAT,
+    in_own_groups,
+    is_in_own_group,
+)
+from storage.members.memberships import named
+from storage.polls.polls import POLL, QUESTION, TEXT
+from storage.polls.translations import TranslatedText
+
+
+class DecisionState(StrEnum):
+    """The status of a decision."""
+
+    STANDS = "stands"
+    CHALLENGED = "challenged"
+    ANSWERED = "answered"
+    """The challenge was answered. The person who challenged can accept that, or appeal."""
+    APPEALED = "appealed"
+    SUPERSEDED = "superseded"
+    """Another took its place."""
+    SET_ASIDE = "set-aside"
+    """On appeal: it does not count any more."""
+
+
+class DecisionBase(Model):
+    """The columns of a decision.
+
+    `outcome` is empty and `declared_by` is 0 if the votes decided. An outcome that was declared automatically has
+    an `outcome` but no `declared_by`.
+    """
+
+    id: int = Field(default=None, primary_key=True)
+    key: KeptText = Field(unique=True)
+    group_id: int = Field(foreign_key="group.id")
+    poll_id: int = Field(foreign_key="poll.id", unique=True)
+    """A poll has one decision. Its outcome may be changed after a challenge."""
+    number: int
+    part: KeptText = Field(default="", sa_column_kwargs={"server_default": ""})
+    """The item of its poll. The items of a multipart poll share one decision number."""
+    state: DecisionState = enum(DecisionState, default=DecisionState.STANDS)
+    outcome: KeptText = ""
+    """The designation, such as "rough consensus". In a multipart poll only the items have one."""
+    won: KeptStrings = strings()
+    """The answers that won, if the poll had answers of its own."""
+    adopted: bool = True
+    """Whether the proposal was adopted. An outcome may also be declared that rejects it."""
+    declared_by: int = personal(Text("outcomes that you declared"), kept=True, default=0)
+    decided_at: datetime = moment()
+    rationale_seq: int = 0
+    challenge_until: datetime | None = moment(default=None, nullable=True)
+    """The deadline for challenges, or None if there is none."""
+    appeal_until: datetime | None = moment(default=None, nullable=True)
+    """The deadline for appealing the last response or ruling, or None if there is none."""
+    review_at: datetime | None = moment(default=None, nullable=True)
+    replaced_by_id: int | None = Field(default=None, foreign_key="decision.id", index=True)
+    follow_up_at: datetime | None = moment(default=None, nullable=True)
+    """When facilitators were asked for its implementation status, or None if they are not being asked."""
+    changed_seq: int
+    """The last entry of the record that changed it."""
+    changed_at: datetime = moment()
+
+
+class DecisionRow(DecisionBase, table=True):
+    """A decision. Use `to_change` to modify one."""
+
+    __tablename__ = "decision"
+    __table_args__ = (
+        sa.UniqueConstraint("group_id", "number", "part"),
+        sa.Index("ix_decision_group_state", "group_id", "state"),
+        sa.Index("ix_decision_follow_up", "group_id", "follow_up_at"),
+        sa.Index("ix_decision_review", "group_id", "review_at"),
+        sa.Index("ix_decision_challenge", "group_id", "challenge_until"),
+        sa.Index("ix_decision_changed", "group_id", "changed_at"),
+    )
+
+
+DECISION = table(DecisionRow)
+
+
+class Decision(DecisionBase, ReadModel):
+    """A decision with its texts and its poll. Names and texts are empty if they are absent or erased."""
+
+    name: str
+    """Who declared it."""
+    rationale: str
+    replaced_by: int
+    """The number of the decision that took its place, else 0."""
+    poll_key: str
+    poll_number: int
+    question: TranslatedText
+    text: TranslatedText
+    asked_by: int
+    asked_at: datetime
+
+    @property
+    def short(self) -> str:
+        """The id that people type."""
+        return short_id("D", self.number, self.part)
+
+    @property
+    def poll(self) -> str:
+        """The short id of its poll."""
+        return short_id("P", self.poll_number, self.part)
+
+    @property
+    def is_in_force(self) -> bool:
+        """Whether it applies. A challenge or an appeal does not suspend it."""
+        return self.state not in (DecisionState.SUPERSEDED, DecisionState.SET_ASIDE)
+
+    @property
+    def is_declared(self) -> bool:
+        """Whether it was declared, by a person or automatically. Only then can it be challenged."""
+        return bool(self.declared_by or self.outcome)
+
+
+LATER = DECISION.alias("later")
+DECIDED = (
+    *DECISION.c,
+    named(DECISION.c.group_id, DECISION.c.declared_by).label("name"),
+    opened_text(DECISION.c.group_id, DECISION.c.rationale_seq, "rationale").label("rationale"),
+    sa.func.coalesce(LATER.c.number, 0).label("replaced_by"),
+    POLL.c.key.label("poll_key"),
+    POLL.c.number.label("poll_number"),
+    QUESTION,
+    TEXT,
+    POLL.c.opener.label("asked_by"),
+    POLL.c.opens_at.label("asked_at"),
+)
+"""The columns of a `Decision`."""
+DECISIONS = (
+    sa.select(*DECIDED)
+    .join(POLL, POLL.c.id == DECISION.c.poll_id)
+    .outerjoin(LATER, LATER.c.id == DECISION.c.replaced_by_id)
+)
+
+
+def _list_decisions(session: Session, query: sa.Select[*tuple[Any, ...]], **params: object) -> list[Decision]:
+    return [Decision.model_validate(row) for row in session.exec(query, params=params).all()]
+
+
+def _find_decision(session: Session, query: sa.Select[*tuple[Any, ...]]) -> Decision | None:
+    row = session.exec(query).first()
+    return Decision.model_validate(row) if row else None
+
+
+def by_number(session: Session, group_id: int, number: int, part: str = "") -> Decision | None:
+    """Return the group's decision with this number and item, or None."""
+    is_it = DECISION.c.number == number, DECISION.c.part == part
+    query = DECISIONS.where(DECISION.c.group_id == group_id, *is_it)
+    return _find_decision(session, query)
+
+
+def of_poll_number(session: Session, group_id: int, number: int, part: str = "") -> Decision | None:
+    """Return the decision on the group's poll with this number and item, or None."""
+    query = DECISIONS.where(DECISION.c.group_id == group_id, POLL.c.number == number, POLL.c.part == part)
+    return _find_decision(session, query)
+
+
+def by_key(session: Session, key: str) -> Decision | None:
+    """Return the decision with this key in any group, or None."""
+    query = DECISIONS.where(DECISION.c.key == key)
+    return _find_decision(session, query)
+
+
+def of_poll(session: Session, poll_id: int) -> Decision | None:
+    """Return the decision on a poll, or None."""
+    query = DECISIONS.where(DECISION.c.poll_id == poll_id)
+    return _find_decision(session, query)
+
+
+def of_parts(session: Session, whole_id: int) -> list[Decision]:
+    """List the decisions on the items of a multipart poll, in order."""
+    query = DECISIONS.where(POLL.c.part_of == whole_id).order_by(DECISION.c.poll_id)
+    return _list_decisions(session, query)
+
+
+def replaced_by(session: Session, later_id: int) -> list[Decision]:
+    """List the decisions that a later one superseded. A multipart decision comes before its items."""
+    found = DECISIONS.where(DECISION.c.replaced_by_id == later_id)
+    query = found.order_by(DECISION.c.changed_seq, DECISION.c.part)
+    return _list_decisions(session, query)
+
+
+_whole = DECISION.alias("whole")
+_follows_whole = sa.exists().where(
+    _whole.c.group_id == DECISION.c.group_id,
+    _whole.c.number == DECISION.c.number,
+    _whole.c.part == "",
+    _whole.c.replaced_by_id.is_not(None),
+)
+IS_LISTED = (DECISION.c.part == "") | ((DECISION.c.state != DecisionState.STANDS) & ~_follows_whole)
+"""An item is listed separately only once its status differs from that of the multipart decision."""
+
+
+_own = DECISION.alias("own")
+_OWN_IDS = sa.select(_own.c.id).where(_own.c.group_id == sa.bindparam("group_id"))
+_IDS_AHEAD = sa.union(
+    _OWN_IDS.where(_own.c.challenge_until > sa.bindparam("since")),
+    _OWN_IDS.where(_own.c.review_at > sa.bindparam("since")),
+)
+_AHEAD = DECISIONS.where(DECISION.c.id.in_(_IDS_AHEAD), IS_LISTED).order_by(DECISION.c.number)
+
+
+def ahead(session: Session, group_id: int, since: datetime) -> list[Decision]:
+    """List a group's decisions whose challenge deadline or review date is after `since`."""
+    return _list_decisions(session, _AHEAD, group_id=group_id, since=since)
+
+
+# Queries for the inbox
+
+
+_CONTESTED = DECISION.c.state.in_([DecisionState.CHALLENGED, DecisionState.ANSWERED, DecisionState.APPEALED])
+WAITING = (
+    in_own_groups(DECISION, _CONTESTED),
+    in_own_groups(DECISION, DECISION.c.review_at.is_not(None)),
+    in_own_groups(DECISION, DECISION.c.follow_up_at.is_not(None)),
+)
+"""For `Overview.sought`."""
+
+
+def contested(session: Session, person_id: int, most: int) -> list[Decision]:
+    """List the decisions under challenge or appeal in all of a person's groups, oldest first."""
+    is_member = SEAT.c.group_id == DECISION.c.group_id, PRESENT
+    mine = sa.exists().where(*is_member, SEAT.c.person_id == person_id)
+    query = (
+        DECISIONS.where(is_in_own_group(DECISION, person_id), _CONTESTED, mine)
+        .order_by(DECISION.c.id)
+        .limit(most)
+    )
+    return _list_decisions(session, query)
+
+
+def to_review(session: Session, person_id: int, at: datetime, most: int) -> list[Decision]:
+    """List the decisions that are due for review in the groups that a person facilitates."""
+    mine = sa.exists().where(
+        SEAT.c.group_id == DECISION.c.group_id, SEAT.c.person_id == person_id, FACILITATES
+    )
+    due = (
+        is_in_own_group(DECISION, person_id),
+        DECISION.c.review_at <= at,
+        DECISION.c.replaced_by_id.is_(None),
+    )
+    query = DECISIONS.where(*due, mine).order_by(DECISION.c.review_at, DECISION.c.id).limit(most)
+    return _list_decisions(session, query)
+
+
+# Changes
+
+
+def to_change(session: Session, decision: Decision, seq: int, at: datetime) -> DecisionRow:
+    """Return a decision's row, marked as changed by the audit entry `seq`. The view stays as it was."""
+    row = session.get_one(DecisionRow, decision.id)
+    row.changed_seq, row.changed_at = seq, at
+    return row

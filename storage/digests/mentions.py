@@ -1,0 +1,42 @@
+"""People whom a group's pinned card mentions, because private messages do not reach them."""
+
+from sqlmodel import Field, col, delete, select
+
+from bot.i18n import Text
+from storage.db.base import Model, personal, table
+from storage.db.session import Session
+from storage.db.upsert import insert_or_ignore
+
+
+class CalledRow(Model, table=True):
+    """The mention of one person on one group's pinned card."""
+
+    __tablename__ = "called"
+
+    group_id: int = Field(foreign_key="group.id", primary_key=True)
+    person_id: int = personal(
+        Text("when the channel named you"), foreign_key="person.id", primary_key=True, index=True
+    )
+
+
+CALLED = table(CalledRow)
+
+
+def add(session: Session, group_id: int, person_id: int) -> None:
+    """Mention a person on the pinned card, unless they already are."""
+    session.exec(
+        insert_or_ignore(session, CalledRow, on=("group_id", "person_id")),
+        params={"group_id": group_id, "person_id": person_id},
+    )
+
+
+def persons(session: Session, group_id: int) -> list[int]:
+    """List the ids of the people whom the pinned card mentions."""
+    query = select(CalledRow.person_id).where(CalledRow.group_id == group_id)
+    return list(session.exec(query.order_by(col(CalledRow.person_id))))
+
+
+def forget(session: Session, group_id: int, person_id: int) -> None:
+    """Stop mentioning a person."""
+    mention = col(CalledRow.group_id) == group_id, col(CalledRow.person_id) == person_id
+    session.exec(delete(CalledRow).where(*mention))

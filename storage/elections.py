@@ -1,0 +1,206 @@
+"""Elections and their candidates.
+
+Each election has two polls whose subject is its key: the call for nominations and the vote.
+"""
+
+from datetime import datetime
+from enum import StrEnum
+from typing import Final
+
+import sqlalchemy as sa
+from sqlmodel import Field, col, select
+
+from bot.i18n import Text
+from bot.models.members import Role
+from storage.db.base import KeptText, Model, ReadModel, enum, moment, personal, table
+from storage.db.session import Session
+from storage.groups.tables import SEAT, in_own_groups, is_in_own_group, is_present
+from storage.members.memberships import named
+from storage.polls.purpose import Purpose
+
+CALL: Final = "names"
+VOTE: Final = "election"
+"""The purposes of its polls."""
+
+
+class Election(Model, table=True):
+    """An election to a number of seats (`places`) that have the same role."""
+
+    __tablename__ = "election"
+    __table_args__ = (sa.Index("ix_election_until", "group_id", "until"),)
+
+    id: int = Field(default=None, primary_key=True)
+    key: KeptText = Field(unique=True)
+    group_id: int = Field(foreign_key="group.id")
+    role: KeptText
+    places: int
+    until: datetime = moment()
+    """The last day of the terms that it gives."""
+    per_organisation: int
+    """The affiliation limit, or 0 for none."""
+
+    @property
+    def gives(self) -> Role:
+        """The role that the winners receive."""
+        return Role(self.role)
+
+
+class Stage(StrEnum):
+    """The status of a participant in an election."""
+
+    NONE = ""
+    """They are not a candidate: their term is at stake, or they have been nominated."""
+    STANDS = "stands"
+    WITHDREW = "withdrew"
+    ELECTED = "elected"
+    ASKED = "asked"
+    """They have been offered a vacant seat."""
+    DECLINED = "declined"
+    """They declined a nomination or a vacant seat, or did not answer the offer in time."""
+    FOLLOWED = "followed"
+    """They took the place of somebody who left early."""
+
+
+class Limit(StrEnum):
+    """What limits the number of seats."""
+
+    AFFILIATION = "affiliation"
+    STAKEHOLDER_GROUP = "stakeholder group"
+
+
+class CandidateBase(Model):
+    """The columns of a participant in an election."""
+
+    election_id: int = Field(foreign_key="election.id", primary_key=True)
+    participant: int = personal(Text("elections in which you stood"), kept=True, primary_key=True)
+    group_id: int = Field(index=True)
+    at: datetime = moment()
+    stage: Stage = enum(Stage, default=Stage.NONE)
+    statement: str = personal(default="")
+    organisation: str = personal(default="")
+    term: int = 0
+    """Which consecutive term it would be."""
+    option: int = 0
+    """Their number on the ballot, from 1, or 0 if they are not on it."""
+    rank: int = 0
+    """Their rank in the result, from 1, or 0. Tied candidates who were not elected share a rank."""
+    has_place: bool = False
+    """Whether they won a seat in this election that has not passed to a successor."""
+    term_ended: bool = False
+    at_stake: bool = False
+    """Their term ends with the result unless they are elected again. Fixed when nominations open."""
+    nomination_seq: int = 0
+    """The audit entry in which another member nominated them, or 0."""
+    offered_at: datetime | None = moment(default=None, nullable=True)
+    """When they were offered a vacant seat."""
+    passed_over: KeptText = ""
+    """The `Limit` that kept them from a seat which the voters gave them, or empty."""
+
+
+class CandidateRow(CandidateBase, table=True):
+    """A candidate, a nominee, or an incumbent whose term is at stake."""
+
+    __tablename__ = "candidate"
+
+
+class Candidate(CandidateBase, ReadModel):
+    """A participant in an election, with their name and role."""
+
+    name: str
+    role: str
+    """Their present role, or empty if they are no longer in the group."""
+
+    @property
+    def stands(self) -> bool:
+        """Whether they are a candidate and still in the group."""
+        return self.stage == Stage.STANDS and bool(self.role)
+
+    @property
+    def is_nominated(self) -> bool:
+        """Whether they have been nominated and have not answered."""
+        return self.stage == Stage.NONE and bool(self.nomination_seq)
+
+
+ELECTION, CANDIDATE = table(Election), table(CandidateRow)
+ANY = in_own_groups(ELECTION)
+"""For `Overview.sought`."""
+
+
+def by_key(session: Session, key: str) -> Election:
+    """Return the election with this key, which must exist."""
+    return session.exec(select(Election).where(Election.key == key)).one()
+
+
+def current(session: Session, group_id: int, at: datetime) -> list[Election]:
+    """List a group's elections whose terms of office have not expired."""
+    query = select(Election).where(Election.group_id == group_id, Election.until > at)
+    return list(session.exec(query))
+
+
+def current_for(session: Session, person_id: int, at: datetime) -> list[Election]:
+    """List the elections whose terms of office have not expired, in all of a person's groups."""
+    query = select(Election).where(is_in_own_group(ELECTION, person_id), Election.until > at)
+    return list(session.exec(query))
+
+
+def candidates(session: Session, election_id: int) -> list[Candidate]:
+    """List everyone whom an election concerns, in the order in which they stood."""
+    theirs = SEAT.c.group_id == CANDIDATE.c.group_id, SEAT.c.number == CANDIDATE.c.participant
+    role = sa.select(SEAT.c.role).where(*theirs, is_present(SEAT)).correlate(CANDIDATE).scalar_subquery()
+    name = named(CANDIDATE.c.group_id, CANDIDATE.c.participant)
+    query = sa.select(
+        CANDIDATE, name.label("name"), sa.func.coalesce(role, "", type_=sa.String).label("role")
+    )
+    statement = query.where(CANDIDATE.c.election_id == election_id).order_by(
+        CANDIDATE.c.at, CANDIDATE.c.participant
+    )
+    return [Candidate.model_validate(row) for row in session.exec(statement).all()]
+
+
+def of_poll(session: Session, poll: Purpose) -> list[Candidate]:
+    """List the candidates of the election that a poll belongs to, or nothing for other polls."""
+    return candidates(session, by_key(session, poll.subject).id) if poll.purpose in (CALL, VOTE) else []
+
+
+def has_offer(session: Session, group_id: int, number: int, now: datetime) -> bool:
+    """Return whether a participant has been offered a vacant seat and has not answered."""
+    query = (
+        select(Election.id)
+        .join(CandidateRow)
+        .where(Election.group_id == group_id, Election.until > now)
+        .where(CandidateRow.participant == number, CandidateRow.stage == Stage.ASKED)
+    )
+    return session.exec(query.limit(1)).first() is not None
+
+
+# Changes
+
+
+def add_candidate(session: Session, election: Election, participant: int, at: datetime) -> CandidateRow:
+    """Add a participant to an election, not yet as a standing candidate, and return the row."""
+    row = CandidateRow(election_id=election.id, group_id=election.group_id, participant=participant, at=at)
+    session.add(row)
+    return row
+
+
+def to_change(session: Session, candidate: Candidate) -> CandidateRow:
+    """Return the row behind a candidate. The view stays as it was."""
+    return session.get_one(CandidateRow, (candidate.election_id, candidate.participant))
+
+
+def settle_place(session: Session, group: int, number: int) -> None:
+    """Stop treating a participant's elected seats as vacant, because they have a successor or a new term."""
+    theirs = col(CandidateRow.group_id) == group, col(CandidateRow.participant) == number
+    session.exec(sa.update(CandidateRow).where(*theirs).values(has_place=False))
+
+
+def forfeit_vacancies(session: Session, group: int, number: int, role: str) -> None:
+    """Stop offering vacant seats of an office to a runner-up who has since been voted out of it."""
+    query = (
+        select(CandidateRow)
+        .join(Election)
+        .where(Election.group_id == group, Election.role == role, CandidateRow.participant == number)
+        .where(CandidateRow.rank > 0, col(CandidateRow.stage).in_([Stage.STANDS, Stage.ASKED]))
+    )
+    for candidate in session.exec(query).all():
+        candidate.stage = Stage.DECLINED

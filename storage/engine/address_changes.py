@@ -1,0 +1,85 @@
+"""Changes of platform ids, applied to every column that stores an address.
+
+When a workspace joins an organisation that has installed the bot, its users and channels are addressed through the
+organisation's id. A channel that is shared with partners can also get a new id. These updates run on tables, so rows
+that are already loaded keep their old address.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Final
+
+import sqlalchemy as sa
+
+from bot.addresses import AccountRef, ChannelRef
+from storage.account.delivery_log import NOTIFICATION
+from storage.account.linking import CODE, LINKED, PART
+from storage.engine.outbox import OUTBOX
+from storage.groups.tables import ACCOUNT, HOME, SEAT, begins
+from storage.integrations.tokens import TOKEN
+from storage.members import people
+from storage.members.role_mappings import MARK
+
+if TYPE_CHECKING:
+    from storage.db.session import Session
+
+_CHANNEL_COLUMNS: Final = HOME.c.channel, OUTBOX.c.address, OUTBOX.c.posted, NOTIFICATION.c.address
+_LINK_COLUMNS: Final = LINKED.c.account, LINKED.c.maker, PART.c.account, CODE.c.account
+
+
+def _replace_prefix(column: sa.Column[str], old: str, new: str) -> sa.Update:
+    """Build the update that replaces the start of an address. It skips a unique value whose replacement exists."""
+    address = new + sa.func.substr(column, len(old) + 1, type_=sa.String)
+    statement = sa.update(column.table).where(begins(column, old)).values({column.name: address})
+    if column.primary_key or column.unique:
+        other = column.table.alias()
+        statement = statement.where(~sa.exists().where(other.c[column.name] == address))
+    return statement
+
+
+def _replace_address(column: sa.Column[str], old: str, new: str) -> sa.Update:
+    """Build the update that replaces a complete address, which a thread or a message id may follow."""
+    is_complete = sa.func.substr(column, len(old) + 1, 1).in_(("", "/", "#"))
+    return _replace_prefix(column, old, new).where(is_complete)
+
+
+def take_in(session: Session, platform: str, workspace: str, organisation: str) -> None:
+    """Move all addresses of a workspace to its organisation, unless no account has the workspace's id."""
+    old, new = f"{platform}:{workspace}/", f"{platform}:{organisation}/"
+    if session.exec(_replace_prefix(ACCOUNT.c.ref, old, new)).rowcount:
+        for column in (*_CHANNEL_COLUMNS, *_LINK_COLUMNS, MARK.c.space, HOME.c.listed_in, TOKEN.c.account):
+            session.exec(_replace_prefix(column, old, new))
+
+
+def move_channel(session: Session, old: ChannelRef, new: ChannelRef) -> None:
+    """Move a channel's group, cards and queued messages to its new address."""
+    old_address, new_address = str(old), str(new)
+    for column in _CHANNEL_COLUMNS:
+        session.exec(_replace_address(column, old_address, new_address))
+    session.exec(sa.update(HOME).where(HOME.c.channel == new_address).values(room=people.room(new)))
+
+    # Members who had left the old channel have left the new one.
+    departed = (
+        sa.select(SEAT.c.person_id)
+        .join(HOME, HOME.c.group_id == SEAT.c.group_id)
+        .where(HOME.c.channel == new_address, SEAT.c.gone_at.is_not(None))
+    )
+    accounts = sa.select(ACCOUNT.c.id, ACCOUNT.c.gone_from).where(ACCOUNT.c.person_id.in_(departed))
+    for account_id, channels in session.exec(accounts.with_for_update()).all():
+        if old_address in channels:
+            moved = tuple(new_address if channel == old_address else channel for channel in channels)
+            session.exec(sa.update(ACCOUNT).where(ACCOUNT.c.id == account_id).values(gone_from=moved))
+
+
+def rename_account(session: Session, old: AccountRef, new: AccountRef) -> None:
+    """Move an account and its private conversation to a new id."""
+    for column in (ACCOUNT.c.ref, *_LINK_COLUMNS):
+        session.exec(_replace_address(column, str(old), str(new)))
+    for column in _CHANNEL_COLUMNS:
+        session.exec(_replace_address(column, str(ChannelRef.private(old)), str(ChannelRef.private(new))))
+
+
+def accounts_in(session: Session, place: str) -> list[AccountRef]:
+    """List the known accounts of a workspace, given the prefix of its addresses."""
+    query = sa.select(ACCOUNT.c.ref).where(begins(ACCOUNT.c.ref, place)).order_by(ACCOUNT.c.id)
+    return [AccountRef.parse(ref) for ref in session.scalars(query)]

@@ -1,0 +1,76 @@
+"""Dead letters and blocked messages, which coordinators can send again once the cause is fixed."""
+
+from datetime import datetime
+from typing import NamedTuple
+
+import sqlalchemy as sa
+from sqlmodel import col, delete, select, update
+
+from bot.errors import Hindrance
+from bot.ports import Post
+from storage.db.session import Session
+from storage.engine.outbox import IS_HELD, IS_UNSENT, OUTBOX, OutboxRow, OutboxState, drop, post, post_card
+from storage.groups.tables import COORDINATES, HOME, in_own_groups
+
+LOST = (Hindrance.NO_CHANNEL, Hindrance.ARCHIVED, Hindrance.POSTS_ONLY)
+"""The failures after which a group needs another channel."""
+GIVEN_UP = IS_UNSENT & ((OUTBOX.c.state == OutboxState.PARKED) | IS_HELD)
+"""Dead letters, and blocked messages that are still retried. `IS_UNSENT` lets an index skip all sent cards."""
+IN_OWN_HOMES = in_own_groups(HOME, COORDINATES).join(OUTBOX, (OUTBOX.c.address == HOME.c.channel) & GIVEN_UP)
+"""For `Overview.sought`."""
+
+
+class ChannelFailure(NamedTuple):
+    """One reason why messages have not reached a channel, and whether any of them was given up."""
+
+    address: str
+    is_given_up: bool
+    trouble: str
+
+
+def in_homes(session: Session, group_id: int) -> list[ChannelFailure]:
+    """List the delivery failures in a group's channels, by address and reason."""
+    failure = OUTBOX.c.address, OUTBOX.c.trouble
+    query = (
+        sa.select(*failure, sa.func.count().filter(OUTBOX.c.state == OutboxState.PARKED))
+        .join_from(OUTBOX, HOME, HOME.c.channel == OUTBOX.c.address)
+        .where(GIVEN_UP, HOME.c.group_id == group_id)
+        .group_by(*failure)
+        .order_by(*failure)
+    )
+    rows = session.exec(query).all()
+    return [ChannelFailure(address, dead_letters > 0, trouble) for address, trouble, dead_letters in rows]
+
+
+def resume(session: Session, address: str, at: datetime, only: str = "") -> int:
+    """Retry the failed messages to an address, and return their number.
+
+    A message that was deleted on the platform is queued as a new one, with a new nonce. If `only` is given, just the
+    messages that failed for that reason are retried.
+    """
+    query = select(OutboxRow).where(GIVEN_UP, OutboxRow.address == address).order_by(col(OutboxRow.id))
+    failed = session.exec(query.execution_options(populate_existing=True))
+    # Filtered here, because a condition on `trouble` makes PostgreSQL prefer an index without the address.
+    messages = [message for message in failed if not only or message.trouble == only]
+    for message in messages:
+        if message.trouble == Hindrance.DELETED:
+            drop(session, message.id)
+            (post_card if message.card else post)(session, message.kind, message.subject, address, at)
+            continue
+        session.promised = True
+        session.posts.append(Post(message.kind, message.subject, address, at, is_edit=message.card))
+        # A statement, not an assignment: a dispatcher may have sent and deleted a blocked message meanwhile.
+        retry = update(OutboxRow).where(col(OutboxRow.id) == message.id)
+        if message.trouble == Hindrance.DOUBTFUL:
+            retry = retry.values(doubted_at=None)
+        session.exec(retry.values(state=OutboxState.PENDING, stale=True, not_before=at, tries=0, trouble=""))
+    return len(messages)
+
+
+def forget(session: Session, before: datetime) -> None:
+    """Purge the dead letters that were given up before a given time."""
+    session.exec(
+        delete(OutboxRow).where(
+            col(OutboxRow.state) == OutboxState.PARKED, col(OutboxRow.not_before) < before
+        )
+    )

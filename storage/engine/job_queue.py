@@ -1,0 +1,216 @@
+"""The job queue that the scheduler and the outbox dispatcher work on. Each method is one short transaction."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping, Sequence
+from datetime import datetime, timedelta
+
+from bot.addresses import MessageRef
+from bot.errors import Hindrance
+from bot.models.delivery_log import Reason
+from bot.models.interactions import View
+from bot.models.notifications import MAILED
+from bot.ports import MISSED, DueTimes, Outage, OutboxMessage, Priority, Timer
+from storage.account import delivery_log, email_changes, linking, notifications
+from storage.db.base import ALWAYS
+from storage.db.session import Session
+from storage.db.store import Store
+from storage.engine import dead_letters, idempotency, outages, outbox, sent_emails, vault
+from storage.polls import secret_ballots
+
+OUTAGE_SUMMARY_RETENTION = timedelta(days=7)
+DEAD_LETTER_RETENTION = timedelta(days=60)
+LINK_CODE_RETENTION = timedelta(days=1)
+SECRET_RECOVERY_DELAY = timedelta(minutes=1)
+"""How long another instance has to restore the key of a secret poll before everybody votes again."""
+REPLAN_DELAY = timedelta(days=1)
+"""After a daily message has failed, its notifications are planned again this much later."""
+_LANE = "jobs"
+
+
+class StoredJobs:
+    """The database implementation of `bot.ports.Jobs`."""
+
+    def __init__(self, store: Store) -> None:
+        self._store = store
+        self._purged_at = ALWAYS
+
+    async def find_due_times(self, platforms: Collection[str]) -> DueTimes:
+        def find(session: Session) -> DueTimes:
+            messages = {
+                (platform, priority): due_at
+                for platform in platforms
+                for priority, due_at in outbox.find_message_due_times(session, platform).items()
+            }
+            timer = min(outbox.find_timer_due_times(session).values(), default=None)
+            return DueTimes(timer, messages, outages.present(session))
+
+        return await self._store.read(find)
+
+    # Timers
+
+    async def claim_timers(self, now: datetime, limits: Mapping[Priority, int]) -> Sequence[Timer]:
+        return await self._store.write(lambda session: outbox.claim_timers(session, now, limits), lane=_LANE)
+
+    async def postpone_timer(self, timer_id: int, until: datetime) -> None:
+        await self._store.write(lambda session: outbox.postpone_timer(session, timer_id, until), lane=_LANE)
+
+    # Messages
+
+    async def claim_messages(
+        self,
+        now: datetime,
+        limits: Mapping[Priority, int],
+        platform: str,
+        busy: Collection[str] = (),
+        answered: Collection[str] = (),
+    ) -> tuple[Sequence[OutboxMessage], Sequence[Outage]]:
+        def claim(session: Session) -> tuple[Sequence[OutboxMessage], Sequence[Outage]]:
+            current = [
+                outage for outage in outages.present(session) if outage.place.startswith(f"{platform}:")
+            ]
+            to_probe = {outage.place for outage in current if outage.until <= now}
+            if not to_probe <= set(answered):
+                return (), current
+            for place in (*to_probe, *outbox.list_long_blocked_channels(session, now, platform)):
+                outages.gather(session, place, now)
+            return outbox.claim_messages(session, now, limits, platform, busy), current
+
+        return await self._store.write(claim, lane=_LANE)
+
+    async def mark_sent(
+        self, message: OutboxMessage, posted: MessageRef, view: View, now: datetime, next_edit_at: datetime
+    ) -> None:
+        def mark(session: Session) -> None:
+            if message.card:
+                outbox.card_sent(session, message.id, str(posted), next_edit_at)
+            else:
+                outbox.drop(session, message.id)
+            if message.posted is None:
+                for subject in _list_carried_subjects(session, message):
+                    delivery_log.mark_sent(session, subject, message.address, view.mentioned, now)
+                outbox.release(session, message.address, next_edit_at)
+                if view.once_posted:
+                    outbox.add_timer(session, view.once_posted, message.subject, next_edit_at)
+            if view.deleted_after is not None:
+                outbox.remove(session, posted, message.address, now + view.deleted_after)
+
+        await self._store.write(mark, lane=_LANE)
+
+    async def repost_card(self, message: OutboxMessage, now: datetime) -> None:
+        def repost(session: Session) -> None:
+            outbox.drop(session, message.id)
+            if message.posted is not None:
+                outbox.remove(session, message.posted, message.address, now)
+            session.write_deferred()
+            outbox.post_card(session, message.kind, message.subject, message.address, now)
+
+        await self._store.write(repost, lane=_LANE)
+
+    async def drop_message(self, message: OutboxMessage, now: datetime) -> None:
+        def drop(session: Session) -> None:
+            for subject in _list_carried_subjects(session, message):
+                delivery_log.mark_sent(session, subject, message.address, (), now)
+            outbox.drop(session, message.id)
+
+        await self._store.write(drop, lane=_LANE)
+
+    async def release_message(self, message: OutboxMessage) -> None:
+        await self._store.write(lambda session: outbox.release_lease(session, message.id), lane=_LANE)
+
+    async def postpone_message(
+        self, message: OutboxMessage, until: datetime, doubted_at: datetime | None, *, counted: bool
+    ) -> None:
+        await self._store.write(
+            lambda session: outbox.postpone(session, message.id, until, doubted_at, counted=counted),
+            lane=_LANE,
+        )
+
+    async def hold_message(
+        self, message: OutboxMessage, until: datetime, reason: str, *, counted: bool
+    ) -> None:
+        await self._store.write(
+            lambda session: outbox.hold(session, message.id, until, str(reason), counted=counted), lane=_LANE
+        )
+
+    async def give_up_message(self, message: OutboxMessage, reason: str, now: datetime) -> None:
+        def give_up(session: Session) -> None:
+            outbox.park(session, message.id, reason[:500], now)
+            if reason == Hindrance.CLOSED:
+                outbox.add_timer(session, notifications.REFUSED, message.address, now)
+            elif message.kind == notifications.DAILY and message.posted is None:
+                delivery_log.wake(session, int(message.subject.partition("/")[0]), now + REPLAN_DELAY)
+            for subject in _list_carried_subjects(session, message):
+                delivery_log.mark_failed(
+                    session, subject, message.address, _get_failure_reason(message, reason), now
+                )
+
+        await self._store.write(give_up, lane=_LANE)
+
+    # Outages
+
+    async def record_outage(self, place: str, reason: str, started_at: datetime, now: datetime) -> Outage:
+        return await self._store.write(
+            lambda session: outages.begin(session, place, reason, started_at, now), lane=_LANE
+        )
+
+    async def end_outage(self, outage: Outage) -> None:
+        await self._store.write(
+            lambda session: outages.end(session, outage.place, outage.tried_at), lane=_LANE
+        )
+
+    # Maintenance
+
+    async def recover_at_startup(self, now: datetime) -> None:
+        def recover(session: Session) -> None:
+            if self._store.database.sqlite:  # No other instance can hold a lease.
+                outbox.release_all_leases(session)
+            outbox.requeue_abandoned(session, now)
+            _renew_polls_without_key(session, now)
+
+        await self._store.write(recover, lane=_LANE)
+
+    async def recover_leases(self, now: datetime) -> None:
+        has_reconnected = self._store.reconnected()
+
+        def recover(session: Session) -> None:
+            # Another instance may have closed a secret poll, whose key must leave this one's files too.
+            session.changes_secrets = not self._store.database.sqlite
+            if has_reconnected:
+                _renew_polls_without_key(session, now)
+            outbox.requeue_abandoned(session, now)
+
+        await self._store.write(recover, lane=_LANE)
+
+    async def purge_expired(self, now: datetime) -> None:
+        since, self._purged_at = self._purged_at, now
+
+        def purge(session: Session) -> None:
+            outages.forget(session, now - OUTAGE_SUMMARY_RETENTION)
+            dead_letters.forget(session, now - DEAD_LETTER_RETENTION)
+            idempotency.forget(session, now, since)
+            linking.forget(session, now - LINK_CODE_RETENTION)
+            sent_emails.forget(session, now)
+            email_changes.purge(session, now)
+            delivery_log.purge(session, now - delivery_log.RETENTION)
+            vault.forget_ended(session, now)
+
+        await self._store.write(purge, lane=_LANE)
+
+
+def _list_carried_subjects(session: Session, message: OutboxMessage) -> list[str]:
+    """List the subjects under which the delivery log knows a message. An outage summary carries several."""
+    if message.kind == MISSED:
+        return [subject for _, subject in outages.missed(session, message.address, message.subject)]
+    return [message.subject]
+
+
+def _get_failure_reason(message: OutboxMessage, trouble: str) -> Reason:
+    if trouble == Hindrance.CLOSED:
+        return Reason.BOUNCED if message.address.startswith(f"{MAILED}:") else Reason.BLOCKED
+    return Reason.NO_SHARED_SERVER if trouble == Hindrance.NO_SHARED_SERVER else Reason.REJECTED
+
+
+def _renew_polls_without_key(session: Session, now: datetime) -> None:
+    for key in secret_ballots.lost(session):
+        outbox.add_timer(session, "poll renew", key, now + SECRET_RECOVERY_DELAY)

@@ -1,0 +1,187 @@
+"""Platform outages. After one, each channel gets a single summary of the messages that became due."""
+
+from datetime import datetime, timedelta
+from itertools import groupby
+from typing import Any, Final
+
+import sqlalchemy as sa
+from sqlmodel import Field, col, delete, func, select, update
+
+from bot.addresses import ChannelRef
+from bot.frozen import frozen
+from bot.ports import MISSED, Outage
+from storage.db.base import KeptText, Model, moment, table
+from storage.db.session import Session
+from storage.db.upsert import upsert
+from storage.engine.outbox import (
+    IS_CARD,
+    IS_UNSENT,
+    OUTBOX,
+    REMOVED,
+    OutboxRow,
+    OutboxState,
+    TimerRow,
+    post_card,
+)
+from storage.groups.tables import COORDINATES, HOME, SEAT, begins, in_own_groups
+
+SHORTEST, LONGEST = 2, 300
+"""The first and the maximum delay before a platform is tried again, in seconds."""
+
+
+class OutageRow(Model, table=True):
+    """A current outage. `place` is the prefix of the affected addresses, such as "discord:" or "slack:T1/"."""
+
+    __tablename__ = "outage"
+
+    place: KeptText = Field(primary_key=True)
+    since: datetime = moment()
+    tried_at: datetime = moment()
+    pause: int
+    """Seconds from `tried_at` until the next attempt."""
+    why: KeptText
+
+
+OUTAGE: Final = table(OutageRow)
+_CURRENT = sa.select(OUTAGE).order_by(OUTAGE.c.since)  # The dispatcher runs it after each command.
+
+
+def _make_outage(row: sa.Row[*tuple[Any, ...]]) -> Outage:
+    return Outage(row.place, row.since, row.tried_at, row.tried_at + timedelta(seconds=row.pause), row.why)
+
+
+def present(session: Session) -> list[Outage]:
+    """List the current outages, oldest first."""
+    return [_make_outage(row) for row in session.exec(_CURRENT).all()]
+
+
+def begin(session: Session, place: str, why: str, began: datetime, at: datetime) -> Outage:
+    """Record that an attempt which started at `began` has failed, and postpone the platform's messages.
+
+    Each failure doubles the delay. Concurrent attempts count as one.
+    """
+    known = next((outage for outage in present(session) if outage.place == place), None)
+    if known is not None and known.tried_at >= began:
+        return known
+    since, pause = at, SHORTEST
+    if known is not None:
+        since, pause = known.since, min(2 * (known.until - known.tried_at).seconds, LONGEST)
+    # An upsert, because another instance may be recording the same outage.
+    session.exec(
+        upsert(session, OutageRow),
+        params={"place": place, "since": since, "tried_at": at, "pause": pause, "why": why[:500]},
+    )
+    until = at + timedelta(seconds=pause)
+    too_early = col(OutboxRow.state) == OutboxState.PENDING, col(OutboxRow.not_before) < until
+    session.exec(
+        update(OutboxRow).where(begins(OUTBOX.c.address, place), *too_early).values(not_before=until)
+    )
+    return Outage(place, since, at, until, why)
+
+
+def end(session: Session, place: str, tried_at: datetime) -> None:
+    """End an outage, unless another attempt has failed since `tried_at`."""
+    session.exec(delete(OutageRow).where(col(OutageRow.place) == place, col(OutageRow.tried_at) == tried_at))
+
+
+# Outage summaries
+
+
+def gather(session: Session, place: str, at: datetime) -> None:
+    """Replace the due messages of each channel by one summary, if there are several.
+
+    Cards are left alone, because they show the current state. So are private messages, deletions, and messages that
+    may already have arrived.
+    """
+    due = select(OutboxRow.address, OutboxRow.id).where(
+        begins(OUTBOX.c.address, place),
+        OutboxRow.state == OutboxState.PENDING,
+        ~col(OutboxRow.card),
+        OutboxRow.kind != REMOVED,
+        col(OutboxRow.doubted_at).is_(None),
+        OutboxRow.not_before <= at,
+    )
+    rows = session.exec(due.order_by(OutboxRow.address, col(OutboxRow.id))).all()
+    for address, messages in groupby(rows, key=lambda row: row[0]):
+        if ChannelRef.parse(address).is_private:
+            continue
+        ids = [message_id for _, message_id in messages]
+        known = _find_unsent_summary(session, address)
+        if known is None and len(ids) == 1:
+            continue
+        subject = known or at.isoformat()
+        session.exec(
+            update(OutboxRow)
+            .where(col(OutboxRow.id).in_(ids))
+            .values(state=OutboxState.LISTED, listed=subject)
+        )
+        post_card(session, MISSED, subject, address, at)
+    session.write_deferred()
+
+
+def _find_unsent_summary(session: Session, address: str) -> str | None:
+    query = select(OutboxRow.subject).where(
+        OutboxRow.kind == MISSED,
+        OutboxRow.address == address,
+        OutboxRow.state == OutboxState.PENDING,
+        OutboxRow.posted == "",
+    )
+    return session.exec(query.limit(1)).first()
+
+
+def missed(session: Session, address: str, subject: str) -> list[tuple[str, str]]:
+    """List the kind and subject of the messages in a summary, without duplicates and oldest first."""
+    query = (
+        select(OutboxRow.kind, OutboxRow.subject)
+        .where(
+            OutboxRow.address == address, OutboxRow.state == OutboxState.LISTED, OutboxRow.listed == subject
+        )
+        .group_by(OutboxRow.kind, OutboxRow.subject)
+        .order_by(func.min(OutboxRow.id))
+    )
+    return [(kind, subject) for kind, subject in session.exec(query).all()]
+
+
+@frozen
+class Backlog:
+    """The numbers of queued messages and of dead letters, and the due time of the earliest timer."""
+
+    waiting: int
+    parked: int
+    stuck: int
+    """The dead letters that are older than a given time."""
+    timer: datetime | None
+
+
+def backlog(session: Session, before: datetime) -> Backlog:
+    """Measure the job queue. Messages that were given up by `before` count as stuck."""
+    waiting = select(func.count()).where(col(OutboxRow.state).in_((OutboxState.PENDING, OutboxState.SENDING)))
+    parked = select(func.count()).where(OutboxRow.state == OutboxState.PARKED)
+    stuck = parked.where(OutboxRow.not_before <= before)
+    timer = select(func.min(TimerRow.due_at))
+    query = sa.select(*(figure.scalar_subquery() for figure in (waiting, parked, stuck, timer)))
+    return Backlog(*session.exec(query).one())
+
+
+def forget(session: Session, before: datetime) -> None:
+    """Purge the summaries that were sent before a given time, and the messages that they replaced."""
+    is_summary = col(OutboxRow.kind) == MISSED, IS_CARD
+    is_old = col(OutboxRow.not_before) < before
+    # With `state = 'sent'`, SQLite would choose an index that reads every card.
+    session.exec(delete(OutboxRow).where(*is_summary, ~IS_UNSENT, is_old))
+    is_orphan = col(OutboxRow.listed).not_in(select(OutboxRow.subject).where(*is_summary))
+    session.exec(delete(OutboxRow).where(col(OutboxRow.state) == OutboxState.LISTED, is_old, is_orphan))
+
+
+# Notifying coordinators
+
+
+IN_OWN_GROUPS: Final = in_own_groups(HOME, COORDINATES).join(OUTAGE, begins(HOME.c.channel, OUTAGE.c.place))
+"""For `Overview.sought`."""
+
+
+def of_coordinator(session: Session, person_id: int) -> list[Outage]:
+    """List the outages that affect the groups a person coordinates, oldest first."""
+    own = sa.select(HOME.c.channel).join(SEAT, SEAT.c.group_id == HOME.c.group_id)
+    concerned = own.where(SEAT.c.person_id == person_id, COORDINATES, begins(HOME.c.channel, OUTAGE.c.place))
+    return [_make_outage(row) for row in session.exec(_CURRENT.where(concerned.exists())).all()]

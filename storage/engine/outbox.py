@@ -1,0 +1,668 @@
+"""Timers and the transactional outbox. Both are written in the transaction of the command that needs them.
+
+An outbox row names what to show, and is rendered when it is sent. A card is a message that is edited when its subject
+changes; several changes are combined into one edit.
+
+The scheduler and the dispatcher change these rows without the group's lock, so they are written with statements and
+never by assignment. The statements that run for every command, timer or message are built once.
+"""
+
+from collections.abc import Callable, Collection, Mapping
+from datetime import UTC, datetime, timedelta
+from enum import StrEnum
+from functools import partial
+from hashlib import sha256
+from typing import Any, Final, TypeVar
+
+import sqlalchemy as sa
+from sqlmodel import Field, col, delete, func, select, update
+
+from bot.addresses import MessageRef
+from bot.errors import HELD
+from bot.ports import OutboxMessage, Post, Priority, Timer, Unposted
+from storage.db.base import KeptText, Model, enum, moment, personal, table
+from storage.db.session import Session
+from storage.db.upsert import insert_or_ignore
+
+Claimed = TypeVar("Claimed")
+
+
+class OutboxState(StrEnum):
+    """The delivery state of an outbox row."""
+
+    PENDING = "pending"
+    SENDING = "sending"
+    """Leased by a dispatcher."""
+    SENT = "sent"
+    """A card that is up to date. Other messages are deleted once they are sent."""
+    PARKED = "parked"
+    """A dead letter."""
+    LISTED = "listed"
+    """Replaced by an outage summary."""
+
+
+class TimerRow(Model, table=True):
+    """A scheduled command. `kind` is its path, and `subject` the key of the entity that it acts on."""
+
+    __tablename__ = "timer"
+    __table_args__ = (
+        sa.UniqueConstraint("kind", "subject", "due_at"),
+        sa.Index("ix_timer_queue", "priority", "held_until", "id"),
+    )
+
+    id: int = Field(default=None, primary_key=True)
+    kind: KeptText
+    subject: KeptText
+    due_at: datetime = moment(index=True)
+    held_until: datetime = moment()
+    """When it can be claimed. This is later than `due_at` after an error, and while it is leased."""
+    priority: int = Priority.HIGH.value
+
+
+class OutboxRow(Model, table=True):
+    """A message to send. A card keeps its row after it is sent, and `posted` then refers to the message."""
+
+    __tablename__ = "outbox"
+    __table_args__ = (
+        sa.Index("ix_outbox_card", "kind", "subject", "address", unique=True, sqlite_where=sa.text("card")),
+        sa.Index("ix_outbox_queue", "state", "platform", "priority", "not_before", "id"),
+        sa.Index("ix_outbox_subject", "subject", "kind", "state"),
+        sa.Index(
+            "ix_outbox_troubled", "platform", "state", "not_before", sqlite_where=sa.text("trouble <> ''")
+        ),
+        sa.Index("ix_outbox_address", "address", "state"),
+    )
+
+    id: int = Field(default=None, primary_key=True)
+    kind: KeptText
+    subject: KeptText
+    address: str = personal()
+    platform: KeptText
+    card: bool = False
+    state: OutboxState = enum(OutboxState, default=OutboxState.PENDING)
+    stale: bool = True
+    """Whether its content has changed since the last attempt began."""
+    priority: int = Priority.HIGH.value
+    not_before: datetime = moment()
+    leased_until: datetime | None = moment(default=None, nullable=True)
+    """While it is being sent: when another instance may take over."""
+    tries: int = 0
+    doubted_at: datetime | None = moment(default=None, nullable=True)
+    """The time of an attempt whose outcome is unknown."""
+    posted: str = personal(default="")
+    trouble: KeptText = ""
+    """Why it was parked, or is held (`GatewayError.trouble`)."""
+    listed: KeptText = ""
+    """The subject of the outage summary that replaces it (storage/engine/outages.py)."""
+
+
+TIMER = table(TimerRow)
+OUTBOX = table(OutboxRow)
+_INSERT_OUTBOX = sa.insert(OUTBOX)
+REMOVED: Final = "removed"
+"""The kind of outbox row that deletes a posted message."""
+IS_CARD: Final = sa.text("outbox.card")
+"""Written as in the condition of `ix_outbox_card`. For `outbox.card = 1` SQLite would read all messages."""
+IS_HELD: Final = OUTBOX.c.trouble.in_([str(hindrance) for hindrance in HELD])
+"""Messages to a channel in which the bot may not write at present."""
+IS_UNSENT: Final = OUTBOX.c.state.in_((OutboxState.PENDING, OutboxState.SENDING, OutboxState.PARKED))
+_IS_SETTLED: Final = (OUTBOX.c.posted != "") | (OUTBOX.c.state == OutboxState.PARKED)
+"""Cards that were posted or given up."""
+LONG_SILENT = 3
+"""After this many attempts, a channel has been blocked for an hour or more."""
+LEASE = timedelta(seconds=60)
+"""How long an instance may work on a timer or message before another can claim it."""
+_HAS_TROUBLE: Final = sa.text("outbox.trouble <> ''")
+"""Written as in the condition of `ix_outbox_troubled`, so that SQLite uses that index."""
+
+
+def _select_per_priority(
+    column: sa.ColumnElement[Any], priority: sa.ColumnElement[int], *conditions: sa.ColumnElement[bool]
+) -> sa.Select[*tuple[Any, ...]]:
+    """Select the smallest value of a column for each priority: one index lookup each, where GROUP BY would scan."""
+    earliest = sa.select(sa.func.min(column)).where(*conditions)
+    return sa.select(*(earliest.where(priority == each.value).scalar_subquery() for each in Priority))
+
+
+def _by_priority(*times: datetime | None) -> dict[Priority, datetime]:
+    return {priority: time for priority, time in zip(Priority, times, strict=True) if time is not None}
+
+
+def _claim_most_urgent(
+    due_times: Mapping[Priority, datetime],
+    now: datetime,
+    limits: Mapping[Priority, int],
+    claim: Callable[[int, int], list[Claimed]],
+) -> list[Claimed]:
+    """Call `claim` with each due priority and its limit, most urgent first, until it returns something."""
+    for priority, due_at in due_times.items():
+        if (
+            due_at <= now
+            and limits.get(priority, 0) > 0
+            and (claimed := claim(priority.value, limits[priority]))
+        ):
+            return claimed
+    return []
+
+
+# Timers
+
+_TIMER = (TIMER.c.id, TIMER.c.kind, TIMER.c.subject, TIMER.c.due_at)
+
+
+def add_timer(
+    session: Session, kind: str, subject: str, due_at: datetime, priority: Priority = Priority.HIGH
+) -> None:
+    """Run the command `kind` on the entity `subject` once, at `due_at`. Adding the same timer twice has no effect."""
+    session.promised = True
+    session.exec(
+        insert_or_ignore(session, TimerRow, on=("kind", "subject", "due_at")),
+        params={
+            "kind": kind,
+            "subject": subject,
+            "due_at": due_at,
+            "held_until": due_at,
+            "priority": priority.value,
+        },
+    )
+
+
+_CANCEL_TIMERS = sa.delete(TIMER).where(
+    TIMER.c.kind == sa.bindparam("kind"), TIMER.c.subject == sa.bindparam("subject")
+)
+
+
+def cancel_timers(session: Session, kind: str, subject: str) -> None:
+    """Delete all timers of a kind for a subject."""
+    session.exec(_CANCEL_TIMERS, params={"kind": kind, "subject": subject})
+
+
+_LOCK_TIMER = sa.select(*_TIMER).where(TIMER.c.id == sa.bindparam("timer_id")).with_for_update()
+_DELETE_TIMER = sa.delete(TIMER).where(TIMER.c.id == sa.bindparam("timer_id"))
+
+
+def timer(session: Session, timer_id: int) -> Timer | None:
+    """Lock and return a timer. Return None if it was cancelled, or another instance has already fired it."""
+    row = session.exec(_LOCK_TIMER, params={"timer_id": timer_id}).first()
+    return Timer(*row) if row else None
+
+
+def finish_timer(session: Session, timer_id: int) -> None:
+    """Delete a timer that has fired."""
+    session.exec(_DELETE_TIMER, params={"timer_id": timer_id})
+
+
+def postpone_timer(session: Session, timer_id: int, until: datetime) -> None:
+    """Keep a timer from being claimed before a given time."""
+    session.exec(update(TimerRow).where(col(TimerRow.id) == timer_id).values(held_until=until))
+
+
+_TIMER_DUE_TIMES = _select_per_priority(TIMER.c.held_until, TIMER.c.priority)
+_DUE_TIMERS = (
+    sa.select(TIMER.c.id)
+    .where(TIMER.c.priority == sa.bindparam("of_priority"), TIMER.c.held_until <= sa.bindparam("now"))
+    .order_by(TIMER.c.held_until, TIMER.c.id)
+    .limit(sa.bindparam("limit"))
+    .with_for_update(skip_locked=True)
+)
+_LEASE_TIMERS = (
+    sa.update(TIMER)
+    .where(TIMER.c.id.in_(_DUE_TIMERS.scalar_subquery()))
+    .values(held_until=sa.bindparam("until"))
+    .returning(*_TIMER)
+)
+
+
+def find_timer_due_times(session: Session) -> dict[Priority, datetime]:
+    """Return when the next timer of each priority can be claimed."""
+    return _by_priority(*session.exec(_TIMER_DUE_TIMES).one())
+
+
+def claim_timers(session: Session, now: datetime, limits: Mapping[Priority, int]) -> list[Timer]:
+    """Lease due timers of the most urgent priority that has any, and return them oldest first."""
+    timers = _claim_most_urgent(
+        find_timer_due_times(session), now, limits, partial(_lease_timers, session, now)
+    )
+    return sorted(timers, key=lambda timer: (timer.due_at, timer.id))
+
+
+def _lease_timers(session: Session, now: datetime, priority: int, limit: int) -> list[Timer]:
+    params = {"now": now, "until": now + LEASE, "of_priority": priority, "limit": limit}
+    return [Timer(*row) for row in session.exec(_LEASE_TIMERS, params=params).all()]
+
+
+# Queueing messages
+
+_MARK_STALE = sa.update(OUTBOX).values(
+    stale=True,
+    state=sa.case((OUTBOX.c.state == OutboxState.SENT, OutboxState.PENDING.value), else_=OUTBOX.c.state),
+)
+_REFRESH_CARDS = _MARK_STALE.where(
+    OUTBOX.c.kind == sa.bindparam("of_kind"), OUTBOX.c.subject == sa.bindparam("about"), IS_CARD
+)
+
+
+def _make_values(
+    kind: str,
+    subject: str,
+    address: str,
+    not_before: datetime,
+    *,
+    card: bool = False,
+    priority: Priority = Priority.HIGH,
+    posted: str = "",
+) -> dict[str, object]:
+    """Return the values of a new row. Deferred rows share one INSERT, so all must have the same keys."""
+    return {
+        "kind": kind,
+        "subject": subject,
+        "address": address,
+        "platform": address.partition(":")[0],
+        "card": card,
+        "not_before": not_before,
+        "priority": priority.value,
+        "posted": posted,
+    }
+
+
+_IS_MESSAGE_AT = (
+    OUTBOX.c.address == sa.bindparam("address"),
+    OUTBOX.c.kind == sa.bindparam("kind"),
+    OUTBOX.c.subject == sa.bindparam("subject"),
+)
+
+
+def _is_about(kind: str, subject: str) -> sa.ColumnElement[bool]:
+    return (col(OutboxRow.kind) == kind) & (col(OutboxRow.subject) == subject)
+
+
+def _is_card_at(kind: str, subject: str, address: str) -> sa.ColumnElement[bool]:
+    return sa.and_(_is_about(kind, subject), col(OutboxRow.address) == address, IS_CARD)
+
+
+def _get_card_subject(subject: str) -> str:
+    """Return the subject of the card that shows something. An item, "key.2", is on the card of its multipart poll."""
+    return subject.partition(".")[0]
+
+
+def post(
+    session: Session, kind: str, subject: str, address: str, at: datetime, priority: Priority = Priority.HIGH
+) -> None:
+    """Queue a message about `subject` for a channel, given as `str(ChannelRef)`. It is not sent before `at`."""
+    session.promised = True
+    session.posts.append(Post(kind, subject, address, at))
+    session.defer(_INSERT_OUTBOX, _make_values(kind, subject, address, at, priority=priority))
+
+
+def post_once(session: Session, kind: str, subject: str, address: str, at: datetime) -> None:
+    """Queue a message unless an identical one is pending.
+
+    Messages are rendered when sent, so the pending one is never stale.
+    """
+    if not waits(session, kind, subject, address):
+        post(session, kind, subject, address, at)
+
+
+_FIND_PENDING = select(OutboxRow.id).where(*_IS_MESSAGE_AT, OutboxRow.state == OutboxState.PENDING).limit(1)
+
+
+def waits(session: Session, kind: str, subject: str, address: str) -> bool:
+    """Return whether such a message is pending."""
+    params = {"kind": kind, "subject": subject, "address": address}
+    return session.exec(_FIND_PENDING, params=params).first() is not None
+
+
+def post_card(
+    session: Session, kind: str, subject: str, address: str, at: datetime, priority: Priority = Priority.HIGH
+) -> None:
+    """Queue a card, unless the channel already has one of this kind for the subject."""
+    session.promised = True
+    session.posts.append(Post(kind, subject, address, at))
+    session.defer(
+        insert_or_ignore(session, OutboxRow, on=("kind", "subject", "address"), where="card"),
+        _make_values(kind, subject, address, at, card=True, priority=priority),
+    )
+
+
+def remove(session: Session, message: MessageRef, address: str, at: datetime) -> None:
+    """Queue the deletion of a posted message."""
+    session.promised = True
+    session.defer(_INSERT_OUTBOX, _make_values(REMOVED, str(message), address, at, posted=str(message)))
+
+
+def come_down(session: Session, kind: str, subject: str, address: str, at: datetime) -> None:
+    """Repost a card at the end of its channel, and delete the old one if there is one."""
+    session.write_deferred()
+    if (old := posted_card(session, kind, subject, address)) is not None:
+        remove(session, old, address, at)
+    # A card that is still being sent keeps its row, because it may have arrived.
+    session.exec(delete(OutboxRow).where(_is_card_at(kind, subject, address), _IS_SETTLED))
+    post_card(session, kind, subject, address, at)
+
+
+def hold_back(session: Session, kind: str, subject: str) -> int:
+    """Lock the messages that have not been attempted, so that more can be added to them. Return their number."""
+    session.write_deferred()
+    untried = (
+        col(OutboxRow.state) == OutboxState.PENDING,
+        col(OutboxRow.tries) == 0,
+        col(OutboxRow.doubted_at).is_(None),
+    )
+    return session.exec(
+        update(OutboxRow).where(_is_about(kind, subject), *untried).values(stale=True)
+    ).rowcount
+
+
+_POSTED_CARD = select(OutboxRow.posted).where(*_IS_MESSAGE_AT, IS_CARD, OutboxRow.state != OutboxState.PARKED)
+
+
+def posted_card(session: Session, kind: str, subject: str, address: str) -> MessageRef | None:
+    """Return the message of a card in a channel. Return None if it is not posted yet, was deleted or was rejected."""
+    params = {"kind": kind, "subject": _get_card_subject(subject), "address": address}
+    posted = session.exec(_POSTED_CARD, params=params).first()
+    return MessageRef.parse(posted) if posted else None
+
+
+_NEWEST_POSTED = (
+    select(OutboxRow.posted)
+    .where(
+        OutboxRow.address == sa.bindparam("address"),
+        OutboxRow.kind == sa.bindparam("kind"),
+        OutboxRow.posted != "",
+    )
+    .order_by(col(OutboxRow.id).desc())
+    .limit(1)
+)
+
+
+def posted_at(session: Session, kind: str, address: str) -> MessageRef | None:
+    """Return the message of the newest card of a kind in a channel."""
+    posted = session.exec(_NEWEST_POSTED, params={"address": address, "kind": kind}).first()
+    return MessageRef.parse(posted) if posted else None
+
+
+_LATER = OUTBOX.alias("later")
+
+
+def cards_below(session: Session, kind: str, subject: str, address: str, most: int) -> int:
+    """Count the cards that were posted in a channel after a given one, up to `most`."""
+    own_id = select(OutboxRow.id).where(_is_card_at(kind, subject, address)).scalar_subquery()
+    below = sa.select(_LATER.c.id).where(
+        _LATER.c.address == address, _LATER.c.state == OutboxState.SENT, _LATER.c.id > own_id
+    )
+    return session.exec(select(func.count()).select_from(below.limit(most).subquery())).one()
+
+
+def how_many_posted(session: Session, kind: str, subject: str) -> int:
+    """Count the channels in which a card is posted."""
+    query = select(func.count()).where(_is_about(kind, subject), IS_CARD, OutboxRow.posted != "")
+    return session.exec(query).one()
+
+
+_UNSENT_EDIT = (
+    sa.select(OUTBOX.c.state, OUTBOX.c.not_before, OUTBOX.c.trouble, OUTBOX.c.tries)
+    .where(*_IS_MESSAGE_AT, OUTBOX.c.state != OutboxState.SENT)
+    .order_by(OUTBOX.c.id.desc())
+    .limit(1)
+)
+# An earlier message of the same kind may be a dead letter. A card has only one row.
+_UNSENT_POST = _UNSENT_EDIT.where(
+    OUTBOX.c.posted == "", OUTBOX.c.card | (OUTBOX.c.not_before >= sa.bindparam("at"))
+)
+
+
+def unposted(session: Session, post: Post) -> Unposted | None:
+    """Return the delivery status of a new message or an edit. Return None if it was sent or is no longer needed."""
+    params = {"kind": post.kind, "subject": post.subject, "address": post.address, "at": post.at}
+    row = session.exec(_UNSENT_EDIT if post.is_edit else _UNSENT_POST, params=params).first()
+    if row is None:
+        return None
+    state, not_before, trouble, tries = row
+    held = "" if trouble else _find_hold_reason(session, post.address) or ""
+    until = not_before if state is OutboxState.PENDING else None
+    may_rest = post.is_edit and not (tries or trouble or held)
+    return Unposted(post.address, until, trouble, state is OutboxState.PARKED, held, may_rest)
+
+
+_HOLD_REASON = (
+    select(OutboxRow.trouble)
+    .where(OutboxRow.address == sa.bindparam("address"), IS_HELD, OutboxRow.state == OutboxState.PENDING)
+    .limit(1)
+)
+
+
+def _find_hold_reason(session: Session, address: str) -> str | None:
+    return session.exec(_HOLD_REASON, params={"address": address}).first()
+
+
+def refresh_cards(session: Session, kind: str, subject: str) -> None:
+    """Queue an edit of a subject's cards. Repeated calls in one batch result in one statement."""
+    subject = _get_card_subject(subject)
+
+    def mark_stale() -> None:
+        session.exec(_REFRESH_CARDS, params={"of_kind": kind, "about": subject})
+
+    session.promised = True
+    session.at_end((refresh_cards, kind, subject), mark_stale)
+
+
+def post_on_cards(session: Session, kind: str, subject: str, at: datetime) -> None:
+    """Queue an edit of a subject's cards, and report its delivery in the reply to the command."""
+    refresh_cards(session, kind, subject)
+    subject = _get_card_subject(subject)
+    addresses = session.exec(select(OutboxRow.address).where(_is_about(kind, subject), IS_CARD))
+    session.posts += [Post(kind, subject, address, at, is_edit=True) for address in addresses]
+
+
+def changing_cards(kind: str, subjects: sa.Select[Any]) -> sa.Update:
+    """Build the statement that queues an edit of the cards of all selected subjects."""
+    return _MARK_STALE.where(OUTBOX.c.kind == kind, OUTBOX.c.subject.in_(subjects), IS_CARD)
+
+
+def refresh_newest(session: Session, address: str, most: int) -> None:
+    """Queue an edit of the newest cards in a channel."""
+    session.promised = True
+    cards = select(OutboxRow.id).where(IS_CARD, OutboxRow.address == address)
+    session.exec(_MARK_STALE.where(OUTBOX.c.id.in_(cards.order_by(col(OutboxRow.id).desc()).limit(most))))
+
+
+# Dispatching messages
+
+_IS_QUEUED = OUTBOX.c.state == OutboxState.PENDING, OUTBOX.c.platform == sa.bindparam("of_platform")
+_MESSAGE_DUE_TIMES = _select_per_priority(OUTBOX.c.not_before, OUTBOX.c.priority, *_IS_QUEUED)
+_DUE_MESSAGES = (
+    sa.select(OUTBOX.c.id)
+    .where(
+        *_IS_QUEUED,
+        OUTBOX.c.priority == sa.bindparam("of_priority"),
+        OUTBOX.c.not_before <= sa.bindparam("now"),
+        OUTBOX.c.address.not_in(sa.bindparam("busy", expanding=True)),
+    )
+    .order_by(OUTBOX.c.not_before, OUTBOX.c.id)
+    .limit(sa.bindparam("limit"))
+    .with_for_update(skip_locked=True)
+)
+_LEASE_MESSAGES = (
+    sa.update(OUTBOX)
+    .where(OUTBOX.c.id.in_(_DUE_MESSAGES.scalar_subquery()))
+    .values(
+        state=OutboxState.SENDING, stale=False, leased_until=sa.bindparam("until"), tries=OUTBOX.c.tries + 1
+    )
+    .returning(OUTBOX)
+)
+_LONG_BLOCKED_CHANNELS = (
+    sa.select(OUTBOX.c.address)
+    .where(
+        *_IS_QUEUED,
+        _HAS_TROUBLE,
+        IS_HELD,
+        OUTBOX.c.tries > LONG_SILENT,
+        OUTBOX.c.not_before <= sa.bindparam("now"),
+    )
+    .distinct()
+)
+_IS_MESSAGE = OUTBOX.c.id == sa.bindparam("message_id")
+_DELETE_MESSAGE = sa.delete(OUTBOX).where(_IS_MESSAGE)
+_MARK_CARD_SENT = (
+    sa.update(OUTBOX)
+    .where(_IS_MESSAGE)
+    .values(
+        state=sa.case((OUTBOX.c.stale, OutboxState.PENDING.value), else_=OutboxState.SENT.value),
+        posted=sa.bindparam("posted_as"),
+        not_before=sa.bindparam("until"),
+        tries=0,
+        doubted_at=None,
+        trouble="",
+    )
+)
+_RELEASE_HELD = (
+    sa.update(OUTBOX)
+    .where(OUTBOX.c.address == sa.bindparam("to_address"), IS_HELD, OUTBOX.c.state == OutboxState.PENDING)
+    .values(not_before=sa.bindparam("now"), trouble="")
+)
+
+
+def find_message_due_times(session: Session, platform: str) -> dict[Priority, datetime]:
+    """Return when a platform's next message of each priority is due."""
+    return _by_priority(*session.exec(_MESSAGE_DUE_TIMES, params={"of_platform": platform}).one())
+
+
+def claim_messages(
+    session: Session, now: datetime, limits: Mapping[Priority, int], platform: str, busy: Collection[str] = ()
+) -> list[OutboxMessage]:
+    """Lease the longest-due messages of the most urgent priority that has any, except those to `busy` addresses."""
+    lease = partial(_lease_messages, session, now, platform, tuple(busy))
+    messages = _claim_most_urgent(find_message_due_times(session, platform), now, limits, lease)
+    return sorted(messages, key=lambda message: message.id)
+
+
+def _lease_messages(
+    session: Session, now: datetime, platform: str, busy: tuple[str, ...], priority: int, limit: int
+) -> list[OutboxMessage]:
+    params = {"now": now, "until": now + LEASE, "of_platform": platform, "of_priority": priority}
+    rows = session.exec(_LEASE_MESSAGES, params=params | {"busy": busy, "limit": limit}).all()
+    return [_make_message(row) for row in rows]
+
+
+def _make_message(row: sa.Row[*tuple[Any, ...]]) -> OutboxMessage:
+    # The subject is a random key, so two databases never produce the same nonce.
+    nonce = sha256(f"{row.id}|{row.kind}|{row.subject}|{row.address}".encode()).hexdigest()[:24]
+    return OutboxMessage(
+        row.id,
+        row.kind,
+        row.subject,
+        row.address,
+        row.card,
+        nonce,
+        row.tries,
+        MessageRef.parse(row.posted) if row.posted else None,
+        row.doubted_at,
+        Priority(row.priority),
+    )
+
+
+def _requeue_message(message_id: int, *, counted: bool) -> sa.Update:
+    statement = (
+        update(OutboxRow).where(col(OutboxRow.id) == message_id).values(state=OutboxState.PENDING, stale=True)
+    )
+    return statement if counted else statement.values(tries=OutboxRow.tries - 1)
+
+
+def release_lease(session: Session, message_id: int) -> None:
+    """Return a claimed message that was not attempted to its place in the queue."""
+    session.exec(_requeue_message(message_id, counted=False))
+
+
+def card_sent(session: Session, message_id: int, posted: str, rests_until: datetime) -> None:
+    """Record that a card was posted or edited. It is not edited again before `rests_until`."""
+    session.exec(
+        _MARK_CARD_SENT, params={"message_id": message_id, "posted_as": posted, "until": rests_until}
+    )
+
+
+def postpone(
+    session: Session, message_id: int, until: datetime, doubted_at: datetime | None, *, counted: bool
+) -> None:
+    """Retry a claimed message later.
+
+    Args:
+        session: The transaction.
+        message_id: The id of the outbox row.
+        until: The time of the next attempt.
+        doubted_at: The time of an attempt whose outcome is unknown, if there was one.
+        counted: Whether the last attempt counts towards the limit.
+    """
+    session.exec(
+        _requeue_message(message_id, counted=counted).values(not_before=until, doubted_at=doubted_at)
+    )
+
+
+def hold(session: Session, message_id: int, until: datetime, why: str, *, counted: bool) -> None:
+    """Retry a claimed message at `until`, because the bot may not write in its channel."""
+    session.exec(_requeue_message(message_id, counted=counted).values(not_before=until, trouble=why))
+
+
+def release(session: Session, address: str, at: datetime) -> None:
+    """Make a channel's held messages due, because the bot can write there again."""
+    session.exec(_RELEASE_HELD, params={"to_address": address, "now": at})
+
+
+def list_long_blocked_channels(session: Session, now: datetime, platform: str) -> list[str]:
+    """List the channels with a due retry in which the bot has been unable to write for an hour or more."""
+    return list(session.scalars(_LONG_BLOCKED_CHANNELS, {"of_platform": platform, "now": now}))
+
+
+def park(session: Session, message_id: int, why: str, at: datetime) -> None:
+    """Make a message a dead letter. It is not retried until someone resends it."""
+    message = update(OutboxRow).where(col(OutboxRow.id) == message_id)
+    session.exec(message.values(state=OutboxState.PARKED, stale=True, not_before=at, trouble=why))
+
+
+def drop(session: Session, message_id: int) -> None:
+    """Delete a message that was sent or is no longer needed."""
+    session.exec(_DELETE_MESSAGE, params={"message_id": message_id})
+
+
+def drop_settled_cards(session: Session, kind: str, address: str) -> None:
+    """Stop editing the cards of a kind in a channel that were posted or given up. Unsent ones stay queued."""
+    cards = col(OutboxRow.address) == address, col(OutboxRow.kind) == kind
+    session.exec(delete(OutboxRow).where(*cards, _IS_SETTLED))
+
+
+def requeue_abandoned(session: Session, now: datetime) -> None:
+    """Requeue the messages whose lease has expired. Their instance died, so they may or may not have arrived."""
+    query = (
+        select(OutboxRow)
+        .where(OutboxRow.state == OutboxState.SENDING, col(OutboxRow.leased_until) <= now)
+        .with_for_update(skip_locked=True)
+        .execution_options(populate_existing=True)
+    )
+    for message in session.exec(query).all():
+        assert message.leased_until is not None
+        doubted_at = message.doubted_at or message.leased_until - LEASE
+        postpone(session, message.id, message.not_before, doubted_at, counted=True)
+
+
+def release_all_leases(session: Session) -> None:
+    """Requeue all claimed timers and messages. Only safe when no other instance uses the database."""
+    requeue_abandoned(session, datetime.max.replace(tzinfo=UTC))
+    leased = update(TimerRow).where(col(TimerRow.held_until) != TimerRow.due_at)
+    session.exec(leased.values(held_until=TimerRow.due_at))
+
+
+# After a restore
+
+
+def doubt_unposted(session: Session, at: datetime) -> None:
+    """Mark the due cards that the backup knows as unposted, because they may have arrived since."""
+    due = col(OutboxRow.card), col(OutboxRow.posted) == "", col(OutboxRow.not_before) <= at
+    session.exec(update(OutboxRow).where(*due).values(doubted_at=OutboxRow.not_before))
+
+
+def drop_due(session: Session, at: datetime) -> None:
+    """Delete the due messages, except cards. They have either been sent since the backup, or are out of date."""
+    due = (
+        col(OutboxRow.state).in_((OutboxState.PENDING, OutboxState.SENDING)),
+        col(OutboxRow.not_before) <= at,
+    )
+    session.exec(delete(OutboxRow).where(*due, ~col(OutboxRow.card)))

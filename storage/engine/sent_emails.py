@@ -1,0 +1,179 @@
+"""Sent emails, for matching replies and bounces; answers to inbound email; and quotas for new addresses."""
+
+from dataclasses import asdict
+from datetime import UTC, datetime, timedelta
+from typing import Final
+
+from sqlmodel import Field, col, delete, func, select
+
+from bot.addresses import AccountRef, ChannelRef
+from bot.i18n import Text
+from bot.ports import MAX_INVITATIONS_PER_DAY, NewAddresses, SentLetter
+from storage.account import delivery_log, notifications
+from storage.db.base import KeptStrings, KeptText, Model, moment, personal, strings, table
+from storage.db.session import Session
+from storage.db.upsert import insert_or_ignore, upsert
+from storage.engine import outbox
+from storage.engine.outbox import IS_CARD, OutboxRow
+
+ANSWER: Final = "answer to an e-mail"
+"""The kind of message that answers an email. Its subject is the key of a `LetterAnswer`."""
+ANSWERS_KEPT: Final = timedelta(days=30)
+
+
+class LetterRow(Model, table=True):
+    """A sent email. `SentLetter` describes the columns."""
+
+    __tablename__ = "letter"
+
+    mark: KeptText = Field(primary_key=True)
+    account: str = personal(Text("e-mails that we sent you"), index=True)
+    polls: KeptStrings = strings()
+    stop: KeptText
+    subject: KeptText = Field(default="", sa_column_kwargs={"server_default": ""})
+    digest: KeptText = Field(default="", sa_column_kwargs={"server_default": ""})
+    sent_at: datetime = moment()
+    until: datetime = moment(index=True)
+
+
+class LetterAnswer(Model, table=True):
+    """The answer to an inbound email. It is stored in the same transaction as the vote."""
+
+    __tablename__ = "letter_answer"
+
+    key: KeptText = Field(primary_key=True)
+    account: str = personal(Text("our answers to your e-mails"), index=True)
+    replies_to: str = personal()
+    """The Message-ID of the inbound email. Empty if there was none."""
+    reply: str = personal()
+    """Packed by `bot.rendering.reply_json`."""
+    at: datetime = moment(index=True)
+
+
+class NewAddressesRow(Model, table=True):
+    """How many emails of a kind went to new addresses, on the last day (UTC) that had any."""
+
+    __tablename__ = "new_addresses"
+
+    kind: KeptText = Field(primary_key=True)
+    day: KeptText
+    sent: int
+
+
+class InvitationQuotaRow(Model, table=True):
+    """How many emails to new addresses a person caused, on the last day (UTC) on which they caused any."""
+
+    __tablename__ = "invitation_quota"
+
+    person_id: int = personal(
+        Text("how many invitations you sent"), foreign_key="person.id", primary_key=True
+    )
+    day: str
+    sent: int
+
+
+QUOTA = table(InvitationQuotaRow)
+LETTER, ANSWERS, SPENT = table(LetterRow), table(LetterAnswer), table(NewAddressesRow)
+
+
+def keep(session: Session, letter: SentLetter) -> None:
+    """Store a sent email, replacing the record of an earlier attempt to send it."""
+    session.exec(upsert(session, LetterRow), params=asdict(letter) | {"account": str(letter.account)})
+
+
+def find(session: Session, mark: str) -> SentLetter | None:
+    """Return the sent email whose Message-ID begins with `mark`."""
+    row = session.get(LetterRow, mark, populate_existing=True)
+    if row is None:
+        return None
+    return SentLetter(
+        mark=row.mark,
+        account=AccountRef.parse(row.account),
+        polls=row.polls,
+        stop=row.stop,
+        sent_at=row.sent_at,
+        until=row.until,
+        subject=row.subject,
+        digest=row.digest,
+    )
+
+
+def came_back(session: Session, letter: SentLetter, at: datetime) -> None:
+    """Record a bounce. It has the same effect as a rejection by the mail server."""
+    address = str(ChannelRef.private(letter.account))
+    delivery_log.mark_bounced(session, address, letter.sent_at, at)
+    outbox.add_timer(session, notifications.REFUSED, address, at)
+
+
+def drop(session: Session, mark: str) -> None:
+    """Delete a sent email, so that replies to it are no longer accepted."""
+    session.exec(delete(LetterRow).where(col(LetterRow.mark) == mark))
+
+
+# Answers to inbound email
+
+
+def promise_answer(session: Session, answer: LetterAnswer) -> None:
+    """Store an answer and queue it. It is queued as a card, because an outage summary never replaces cards."""
+    session.add(answer)
+    address = str(ChannelRef.private(AccountRef.parse(answer.account)))
+    outbox.post_card(session, ANSWER, answer.key, address, answer.at)
+
+
+def answer(session: Session, key: str) -> LetterAnswer | None:
+    """Return the answer with this key."""
+    return session.get(LetterAnswer, key)
+
+
+def answers_since(session: Session, account: str, since: datetime) -> int:
+    """Count the emails from an account that were answered after a given time."""
+    query = select(func.count()).where(
+        LetterAnswer.account == account, LetterAnswer.replies_to != "", LetterAnswer.at > since
+    )
+    return session.exec(query).one()
+
+
+def forget(session: Session, at: datetime) -> None:
+    """Purge the sent emails that can no longer be replied to, and old answers with their outbox rows."""
+    session.exec(delete(LetterRow).where(col(LetterRow.until) < at))
+    has_expired = col(LetterAnswer.at) < at - ANSWERS_KEPT
+    keys = select(LetterAnswer.key).where(has_expired)
+    cards = col(OutboxRow.kind) == ANSWER, col(OutboxRow.subject).in_(keys), IS_CARD
+    session.exec(delete(OutboxRow).where(*cards))
+    session.exec(delete(LetterAnswer).where(has_expired))
+
+
+# New addresses
+
+
+def spend_new_addresses(
+    session: Session, budget: NewAddresses, at: datetime, wanted: int, person_id: int | None = None
+) -> int:
+    """Count emails against the server's quota and the person's, and return how many may be sent today (UTC)."""
+    today = at.astimezone(UTC).date().isoformat()
+    if person_id is None:
+        return _spend_server_quota(session, budget, today, wanted)
+    session.exec(
+        insert_or_ignore(session, InvitationQuotaRow, on=("person_id",)),
+        params={"person_id": person_id, "day": today, "sent": 0},
+    )
+    quota = session.get_one(InvitationQuotaRow, person_id, with_for_update=True, populate_existing=True)
+    if quota.day < today:
+        quota.day, quota.sent = today, 0
+    granted = _spend_server_quota(session, budget, today, min(wanted, MAX_INVITATIONS_PER_DAY - quota.sent))
+    quota.sent += granted
+    return granted
+
+
+def _spend_server_quota(session: Session, budget: NewAddresses, today: str, wanted: int) -> int:
+    # The row must exist before it can be locked, and another instance may be inserting it too.
+    session.exec(
+        insert_or_ignore(session, NewAddressesRow, on=("kind",)),
+        params={"kind": budget.kind, "day": today, "sent": 0},
+    )
+    quota = session.get_one(NewAddressesRow, budget.kind, with_for_update=True, populate_existing=True)
+    if quota.day < today:
+        quota.day, quota.sent = today, 0
+    granted = min(wanted, max(budget.a_day - quota.sent, 0))
+    quota.sent += granted
+    return granted

@@ -1,0 +1,121 @@
+"""Seat limits of stakeholder groups: a number of members, or a share of all voting members."""
+
+from collections import Counter
+from collections.abc import Iterable, Iterator, Sequence
+from datetime import datetime
+from typing import NamedTuple
+
+from sqlmodel import col, select
+
+from bot.errors import Refusal
+from bot.i18n import Plural, Text, Usual, Words, listing
+from storage.db.session import Session
+from storage.groups.tables import SEAT, SeatRow, StakeholderRow, is_sitting
+from storage.members.memberships import MemberSeat
+from storage.members.voter_history import has_vote
+
+
+class Limit(NamedTuple):
+    """The seat limit of a stakeholder group. `places` is a number ("25") or a share ("40%")."""
+
+    stakeholder_id: int
+    name: str
+    places: str
+
+    @property
+    def is_share(self) -> bool:
+        """Whether the limit is a percentage."""
+        return self.places.endswith("%")
+
+    def most(self, members: int) -> int:
+        """Return the number of seats in a group of this size. A share allows at least one, so somebody can be first."""
+        number = int(self.places.removesuffix("%"))
+        return max(1, members * number // 100) if self.is_share else number
+
+
+def limits(session: Session, group_id: int) -> list[Limit]:
+    """List the limits of a group's open stakeholder groups, in their order."""
+    query = (
+        select(StakeholderRow)
+        .where(StakeholderRow.group_id == group_id, StakeholderRow.places != "", ~col(StakeholderRow.closed))
+        .order_by(col(StakeholderRow.place))
+    )
+    return [Limit(row.id, row.name, row.places) for row in session.exec(query).all()]
+
+
+def set_limit(session: Session, stakeholder_id: int, most: str) -> None:
+    """Set the limit of a stakeholder group. An empty one removes it."""
+    session.get_one(StakeholderRow, stakeholder_id).places = most
+
+
+def _get_occupied(session: Session, group_id: int, at: datetime) -> dict[int, int | None]:
+    """Return the stakeholder group id of each voting member whose term has not ended, by membership id."""
+    in_term = col(SeatRow.term_until).is_(None) | (col(SeatRow.term_until) > at)
+    query = select(SeatRow.id, SeatRow.stakeholder_id).where(SeatRow.group_id == group_id, is_sitting(SEAT))
+    return {row.id: row.stakeholder_id for row in session.exec(query.where(has_vote(SEAT), in_term)).all()}
+
+
+def must_have_room(
+    session: Session, group_id: int, at: datetime, coming: Iterable[tuple[MemberSeat | None, int | None]]
+) -> None:
+    """Check that no stakeholder group would exceed its limit at a given time.
+
+    `coming` has the current membership, if any, and the new stakeholder group id of each person who is to vote.
+
+    Raises:
+        Refusal: One would.
+    """
+    if not (limited := limits(session, group_id)):
+        return
+    taken = _get_occupied(session, group_id, at)
+    before = Counter(taken.values())
+    taken |= {seat.id if seat else -number: to for number, (seat, to) in enumerate(coming, 1)}
+    after = Counter(taken.values())
+    for limit in limited:
+        wanted, most = after[limit.stakeholder_id], limit.most(len(taken))
+        if wanted > max(most, before[limit.stakeholder_id]):
+            raise Refusal(
+                Plural(
+                    "There is {n} place for {stakeholder}, not {wanted}. A coordinator can add places.",
+                    "There are {n} places for {stakeholder}, not {wanted}. A coordinator can add places.",
+                    n=most,
+                    stakeholder=Usual(limit.name),
+                    wanted=wanted,
+                )
+            )
+
+
+def too_few(
+    session: Session, group_id: int, at: datetime, candidates: Sequence[MemberSeat], elected: int
+) -> Iterator[tuple[list[int], int]]:
+    """Yield the candidates' indexes and the free seats of each stakeholder group that cannot seat all of them.
+
+    Candidates who have a seat already are left out. `elected` is the number of seats that the election fills.
+    """
+    taken = _get_occupied(session, group_id, at)
+    new = {index: seat.stakeholder_id for index, seat in enumerate(candidates) if seat.id not in taken}
+    for limit in limits(session, group_id):
+        theirs = [index for index, to in new.items() if to == limit.stakeholder_id]
+        most = limit.most(len(taken) + min(elected, len(new)))
+        if (room := max(0, most - [*taken.values()].count(limit.stakeholder_id))) < len(theirs):
+            yield theirs, room
+
+
+def free(session: Session, group_id: int, at: datetime) -> tuple[Words, ...]:
+    """Return a sentence about the vacant seats, or nothing if there are none. A share creates no vacancies."""
+    limited = [limit for limit in limits(session, group_id) if not limit.is_share]
+    taken = Counter(_get_occupied(session, group_id, at).values()) if limited else Counter()
+    left = {limit.name: n for limit in limited if (n := limit.most(0) - taken[limit.stakeholder_id]) > 0}
+    if not left:
+        return ()
+    if len(left) == 1:
+        ((name, number),) = left.items()
+        if number == 1:
+            return (Text("One place is free: {where}.", where=Usual(name)),)
+        where = listing(Usual(name))
+    else:
+        where = listing(*(Text("{answer} {n}", answer=Usual(name), n=n) for name, n in left.items()))
+    text = Plural(
+        "{n} place is free: {where}.", "{n} places are free: {where}.", n=sum(left.values()), where=where
+    )
+    return (text,)

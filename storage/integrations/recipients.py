@@ -1,0 +1,114 @@
+"""Recipients outside a group: webhooks, mailing lists and the receiver of its reports.
+
+Each one has an owner, the coordinator who added or last resumed it. Being paused is derived from the owner's
+membership, so no way of leaving a group can be overlooked.
+"""
+
+from datetime import datetime
+from enum import StrEnum
+from typing import Any, Final, NamedTuple
+
+import sqlalchemy as sa
+
+from bot.models.members import Group
+from bot.models.notifications import MAILED
+from storage.db.base import make_update
+from storage.db.session import Session
+from storage.digests.schedules import DIGEST
+from storage.groups import groups
+from storage.groups.tables import COORDINATES, HOME, PRESENT, SEAT, in_own_groups
+from storage.integrations.webhooks import WEBHOOK
+
+NO_OWNER: Final = 0
+"""The owner after a restore. The backup cannot tell whether a recipient was removed later."""
+
+
+class RecipientKind(StrEnum):
+    """What sends the data."""
+
+    WEBHOOK = "webhook"
+    MAILING_LIST = "list"
+    REPORT = "report"
+
+
+class Recipient(NamedTuple):
+    """One recipient. `key` is unique within its kind. `name` is a host, an email address or the key of a group."""
+
+    kind: str
+    key: str
+    name: str
+    owner_number: int
+    is_owner_present: bool
+
+    def is_paused(self, group: Group, now: datetime) -> bool:
+        """Return whether nothing may be sent. The data of a public group needs no owner to vouch for it."""
+        return self.owner_number == NO_OWNER or not (self.is_owner_present or group.was_public(now))
+
+
+class _Source(NamedTuple):
+    """Where the recipients of one kind are stored."""
+
+    table: sa.Table
+    key: sa.Column[str]
+    name: sa.Column[str]
+    condition: sa.ColumnElement[bool]
+
+
+# With `like()`, SQLite would compile the whole statement of `Overview.sought` again for each execution.
+_IS_MAILING_LIST = HOME.c.channel.startswith(f"{MAILED}:/") & HOME.c.channel.contains("@")
+_SOURCES: Final = {
+    RecipientKind.WEBHOOK: _Source(WEBHOOK, WEBHOOK.c.key, WEBHOOK.c.host, sa.true()),
+    RecipientKind.MAILING_LIST: _Source(HOME, HOME.c.channel, HOME.c.name, _IS_MAILING_LIST),
+    RecipientKind.REPORT: _Source(DIGEST, DIGEST.c.key, DIGEST.c.sent_to, DIGEST.c.sent_to != ""),
+}
+OF_COORDINATORS = tuple(
+    in_own_groups(source.table, COORDINATES, source.condition) for source in _SOURCES.values()
+)
+"""For `Overview.sought`."""
+
+
+def list_of_group(session: Session, group_id: int) -> list[Recipient]:
+    """List the recipients of a group, by kind and name."""
+
+    def select(kind: RecipientKind, source: _Source) -> sa.Select[*tuple[Any, ...]]:
+        owner = source.table.c.owner_number
+        is_present = sa.exists().where(SEAT.c.group_id == group_id, SEAT.c.number == owner, PRESENT)
+        columns = (
+            sa.literal(kind.value).label("kind"),
+            source.key,
+            source.name.label("name"),
+            owner,
+            is_present,
+        )
+        return sa.select(*columns).where(source.table.c.group_id == group_id, source.condition)
+
+    query = sa.union_all(*(select(*item) for item in _SOURCES.items())).order_by("kind", "name")
+    return [Recipient(*row) for row in session.exec(query).all()]
+
+
+def list_paused(session: Session, group: Group, now: datetime) -> list[Recipient]:
+    """List the recipients of a group that are paused."""
+    return [recipient for recipient in list_of_group(session, group.id) if recipient.is_paused(group, now)]
+
+
+def is_paused(session: Session, group: Group, key: str, now: datetime) -> bool:
+    """Return whether the recipient with this key is paused."""
+    return any(recipient.key == key for recipient in list_paused(session, group, now))
+
+
+def is_list_paused(session: Session, address: str, now: datetime) -> bool:
+    """Return whether the mailing list with this outbox address is paused."""
+    group = groups.at(session, address)
+    return group is not None and is_paused(session, group, address, now)
+
+
+def set_owner(session: Session, kind: RecipientKind, key: str, owner_number: int) -> None:
+    """Make a participant responsible for a recipient, which resumes it."""
+    source = _SOURCES[kind]
+    session.exec(make_update(source.table).where(source.key == key).values(owner_number=owner_number))
+
+
+def pause_all(session: Session) -> None:
+    """Pause every recipient on this server."""
+    for source in _SOURCES.values():
+        session.exec(make_update(source.table).values(owner_number=NO_OWNER))

@@ -1,0 +1,111 @@
+"""API tokens, with which a program acts for a person. Only their hashes are stored.
+
+A token belongs to the account that created it, and follows that account when people are merged.
+"""
+
+from datetime import datetime
+from enum import StrEnum
+from hashlib import sha256
+
+import sqlalchemy as sa
+from sqlmodel import Field, col, delete, select, update
+
+from bot.addresses import AccountRef
+from bot.i18n import Text
+from bot.models.auth import AuthLevel
+from bot.ports import TokenGrant
+from storage.db.base import Model, enum, moment, personal, table
+from storage.db.session import Session
+from storage.groups.tables import ACCOUNT, PERSON
+
+
+class TokenScope(StrEnum):
+    """What a token may do."""
+
+    READ = "read"
+    WRITE = "write"
+
+
+class Token(Model, table=True):
+    """An API token, created at `at`."""
+
+    __tablename__ = "token"
+
+    key: str = Field(primary_key=True)
+    account: str = personal(Text("tokens for other tools"), index=True)
+    name: str
+    hash: str = Field(unique=True)
+    at: datetime = moment()
+    scope: TokenScope = enum(TokenScope)
+    expires_at: datetime = moment()
+    last_used_at: datetime | None = moment(default=None, nullable=True)
+    """Accurate to a minute. None: it was never used."""
+
+
+TOKEN = table(Token)
+
+
+def _hash(secret: str) -> str:
+    # A token has 128 random bits, so a fast hash without a salt is enough.
+    return sha256(secret.encode()).hexdigest()
+
+
+def add(
+    session: Session,
+    key: str,
+    account: AccountRef,
+    name: str,
+    secret: str,
+    scope: TokenScope,
+    now: datetime,
+    expires_at: datetime,
+) -> None:
+    """Store a token. Only the hash of `secret` is kept."""
+    token = Token(
+        key=key,
+        account=str(account),
+        name=name,
+        hash=_hash(secret),
+        at=now,
+        scope=scope,
+        expires_at=expires_at,
+    )
+    session.add(token)
+
+
+def find_grant(session: Session, secret: str, now: datetime) -> TokenGrant | None:
+    """Return what a token allows, or None if it is unknown, expired or revoked."""
+    query = (
+        sa.select(Token, PERSON.c.name)
+        .join(ACCOUNT, ACCOUNT.c.ref == Token.account)
+        .join(PERSON, PERSON.c.id == ACCOUNT.c.person_id)
+        .where(col(Token.hash) == _hash(secret), col(Token.expires_at) > now)
+    )
+    if (row := session.exec(query).first()) is None:
+        return None
+    token, person_name = row
+    auth = AuthLevel.WRITE_TOKEN if token.scope is TokenScope.WRITE else AuthLevel.READ_TOKEN
+    return TokenGrant(token.key, AccountRef.parse(token.account), person_name, auth, token.last_used_at)
+
+
+def set_used(session: Session, key: str, now: datetime) -> None:
+    """Record when a token was last used, unless it has been revoked meanwhile."""
+    session.exec(update(Token).where(col(Token.key) == key).values(last_used_at=now))
+
+
+def of_person(session: Session, person_id: int) -> list[Token]:
+    """List the tokens of all of a person's accounts, oldest first. Expired ones are included."""
+    query = (
+        select(Token).join(ACCOUNT, ACCOUNT.c.ref == Token.account).where(ACCOUNT.c.person_id == person_id)
+    )
+    return list(session.exec(query.order_by(col(Token.at), Token.name)))
+
+
+def remove(session: Session, key: str) -> None:
+    """Revoke a token."""
+    session.exec(delete(Token).where(col(Token.key) == key))
+
+
+def delete_all(session: Session) -> int:
+    """Revoke every token on this server, and return their number."""
+    return session.exec(delete(Token)).rowcount

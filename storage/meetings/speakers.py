@@ -1,0 +1,84 @@
+"""The speaker queue of a meeting, and who has spoken."""
+
+from datetime import datetime
+
+import sqlalchemy as sa
+from sqlmodel import Field, col
+
+from bot.i18n import Text
+from bot.models.members import Arrival
+from storage.db.base import Model, ReadModel, personal, table
+from storage.db.session import Session
+from storage.groups.tables import SEAT, STAKEHOLDER
+from storage.meetings.meetings import MEETING
+from storage.members.memberships import seat_of
+
+
+class SpeechBase(Model):
+    """The columns of a request to speak. Earlier requests have lower ids."""
+
+    id: int = Field(default=None, primary_key=True)
+    meeting_id: int = Field(foreign_key="meeting.id", index=True)
+    participant: int = personal(Text("meetings in which you asked to speak"), kept=True)
+    topic: int
+    """The position of the agenda item."""
+    is_next: bool = False
+    """Whether they have been announced as the next speaker, so that nobody overtakes them."""
+    turn: int = 0
+    """The position among those who spoke in the meeting, from 1. It is 0 while they are in the queue."""
+    is_order: bool = False
+    """Whether it is a point of order, which goes first and does not count as a turn."""
+    about: str = personal(default="")
+    """What they want to speak about, if they said so."""
+
+
+class SpeechRow(SpeechBase, table=True):
+    """A request to speak. It is deleted if it is withdrawn."""
+
+    __tablename__ = "speech"
+
+
+class Speech(SpeechBase, ReadModel):
+    """A request to speak, with the speaker's name and stakeholder group, which may be empty."""
+
+    name: str
+    stakeholder: str
+    is_guest: bool = False
+
+
+SPEECH = table(SpeechRow)
+
+
+def of_meeting(session: Session, meeting_id: int) -> list[Speech]:
+    """List everyone who has spoken or is in the queue, in the order of their requests."""
+    stakeholder = sa.func.coalesce(STAKEHOLDER.c.name, "").label("stakeholder")
+    is_guest = (SEAT.c.arrival == Arrival.GUEST.value).label("is_guest")
+    query = (
+        sa.select(SPEECH, SEAT.c.name, stakeholder, is_guest)
+        .join_from(SPEECH, MEETING, MEETING.c.id == SPEECH.c.meeting_id)
+        .join(SEAT, SEAT.c.id == seat_of(MEETING.c.group_id, SPEECH.c.participant))
+        .outerjoin(STAKEHOLDER, STAKEHOLDER.c.id == SEAT.c.stakeholder_id)
+        .where(SPEECH.c.meeting_id == meeting_id)
+        .order_by(SPEECH.c.id)
+    )
+    return [Speech.model_validate(row) for row in session.exec(query).all()]
+
+
+def counts(session: Session, group_id: int, since: datetime, until: datetime) -> dict[str, int]:
+    """Count speeches by stakeholder group, in meetings that began after `since` and up to `until`."""
+    began = MEETING.c.group_id == group_id, MEETING.c.began_at > since, SPEECH.c.turn > 0, ~SPEECH.c.is_order
+    query = (
+        sa.select(STAKEHOLDER.c.name, sa.func.count().label("speeches"))
+        .join_from(MEETING, SPEECH, SPEECH.c.meeting_id == MEETING.c.id)
+        .join(SEAT, SEAT.c.id == seat_of(MEETING.c.group_id, SPEECH.c.participant))
+        .join(STAKEHOLDER, STAKEHOLDER.c.id == SEAT.c.stakeholder_id)
+        .where(*began, MEETING.c.began_at <= until)
+        .group_by(STAKEHOLDER.c.name)
+    )
+    return {row.name: row.speeches for row in session.exec(query).all()}
+
+
+def forget_waiting(session: Session, meeting_id: int) -> None:
+    """Empty a meeting's speaker queue."""
+    waiting = col(SpeechRow.meeting_id) == meeting_id, col(SpeechRow.turn) == 0
+    session.exec(sa.delete(SpeechRow).where(*waiting))

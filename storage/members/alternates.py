@@ -1,0 +1,132 @@
+"""Alternates, who vote for a member who is recused or away.
+
+Rows are ended, never deleted. Whether an alternate can act in a given poll is decided in `storage.polls.alternates`.
+"""
+
+from datetime import datetime
+from typing import Any
+
+import sqlalchemy as sa
+from sqlmodel import Field
+
+from bot.frozen import frozen
+from bot.i18n import Text
+from storage.db.base import Model, moment, personal, table
+from storage.db.session import Session
+from storage.groups.tables import SEAT
+
+
+class AlternateRow(Model, table=True):
+    """A request from the member `seat_id` to the member `alternate_id` to be their alternate.
+
+    A member has one alternate at a time, and is the alternate of at most one member.
+    """
+
+    __tablename__ = "alternate"
+    __table_args__ = (
+        sa.Index("ix_alternate_of", "seat_id", unique=True, sqlite_where=sa.text("ended_at IS NULL")),
+        sa.Index(
+            "ix_alternate_as",
+            "alternate_id",
+            unique=True,
+            sqlite_where=sa.text("ended_at IS NULL AND accepted_at IS NOT NULL"),
+        ),
+    )
+
+    id: int = Field(default=None, primary_key=True)
+    seat_id: int = personal(Text("substitutes"), kept=True, foreign_key="seat.id")
+    alternate_id: int = personal(kept=True, foreign_key="seat.id", index=True)
+    asked_at: datetime = moment()
+    accepted_at: datetime | None = moment(default=None, nullable=True)
+    ended_at: datetime | None = moment(default=None, nullable=True)
+
+
+ALTERNATE = table(AlternateRow)
+
+
+@frozen
+class Alternate:
+    """A requested or accepted alternate, with both names. It is `stale` if either membership has ended."""
+
+    id: int
+    group_id: int
+    participant: int
+    """The member who asked."""
+    name: str
+    alternate_id: int
+    """The membership of the person who was asked."""
+    alternate_name: str
+    accepted_at: datetime | None
+    stale: bool
+
+
+_HOLDER, _OTHER = SEAT.alias("holder"), SEAT.alias("other")
+_BOTH_CURRENT = _HOLDER.c.until.is_(None) & _OTHER.c.until.is_(None)
+_ALTERNATES = (
+    sa.select(
+        ALTERNATE.c.id,
+        _HOLDER.c.group_id,
+        _HOLDER.c.number,
+        _HOLDER.c.name,
+        _OTHER.c.id,
+        _OTHER.c.name,
+        ALTERNATE.c.accepted_at,
+        ~_BOTH_CURRENT,
+    )
+    .join_from(ALTERNATE, _HOLDER, _HOLDER.c.id == ALTERNATE.c.seat_id)
+    .join(_OTHER, _OTHER.c.id == ALTERNATE.c.alternate_id)
+    .where(ALTERNATE.c.ended_at.is_(None))
+)
+
+
+def _find_alternate(session: Session, query: sa.Select[*tuple[Any, ...]]) -> Alternate | None:
+    row = session.exec(query).first()
+    return Alternate(*row) if row else None
+
+
+def of(session: Session, seat_id: int) -> Alternate | None:
+    """Return a member's requested or accepted alternate, even if stale."""
+    return _find_alternate(session, _ALTERNATES.where(ALTERNATE.c.seat_id == seat_id))
+
+
+def standing_in(session: Session, seat_id: int) -> Alternate | None:
+    """Return the accepted request that makes this member somebody's alternate."""
+    query = _ALTERNATES.where(ALTERNATE.c.alternate_id == seat_id, _BOTH_CURRENT)
+    return _find_alternate(session, query.where(ALTERNATE.c.accepted_at.is_not(None)))
+
+
+_ASKED = _ALTERNATES.where(
+    _OTHER.c.person_id == sa.bindparam("person_id"), _BOTH_CURRENT, ALTERNATE.c.accepted_at.is_(None)
+).order_by(ALTERNATE.c.id)
+
+
+def asked(session: Session, person_id: int) -> list[Alternate]:
+    """List the requests that a person has not answered, in all their groups."""
+    return [Alternate(*row) for row in session.exec(_ASKED, params={"person_id": person_id}).all()]
+
+
+WAITING = (
+    sa.select(SEAT.c.id)
+    .join(ALTERNATE, ALTERNATE.c.alternate_id == SEAT.c.id)
+    .where(
+        SEAT.c.person_id == sa.bindparam("person"),
+        ALTERNATE.c.accepted_at.is_(None),
+        ALTERNATE.c.ended_at.is_(None),
+    )
+)
+"""For `Overview.sought`."""
+
+
+def ask(session: Session, seat_id: int, alternate_id: int, at: datetime) -> None:
+    """Add a member's request for an alternate."""
+    session.add(AlternateRow(seat_id=seat_id, alternate_id=alternate_id, asked_at=at))
+
+
+def accept(session: Session, alternate: Alternate, at: datetime) -> None:
+    """Mark a request as accepted."""
+    session.get_one(AlternateRow, alternate.id).accepted_at = at
+
+
+def end(session: Session, alternate: Alternate, at: datetime) -> None:
+    """End a request, whether or not it was accepted."""
+    session.get_one(AlternateRow, alternate.id).ended_at = at

@@ -1,0 +1,50 @@
+"""The progress of a group's email invitations. There can be thousands, so the database counts them."""
+
+from datetime import datetime
+from typing import NamedTuple
+
+import sqlalchemy as sa
+
+from bot.models.members import Arrival, Invitation
+from storage.db.session import Session
+from storage.groups.tables import HAS_ACCOUNT, HAS_COME, SEAT, is_sitting
+
+_WAITS = SEAT.c.invitation == Invitation.WAITING
+_HAS_ADDRESS = (SEAT.c.invitation != Invitation.NONE) | HAS_ACCOUNT
+WAS_ASKED = (SEAT.c.arrival == Arrival.INVITED) & ~_WAITS & _HAS_ADDRESS
+"""Memberships of people whose invitation was sent, or who joined before it was."""
+
+
+class Asked(NamedTuple):
+    """How many `people` were invited, how many of them accepted (`came`), and how many were added `lately`."""
+
+    people: int
+    came: int
+    lately: int
+
+
+def asked(session: Session, group_id: int, lately_from: datetime) -> Asked:
+    """Count a group's sent invitations. Those added after `lately_from` count as recent."""
+    some = (sa.func.count(sa.case((each, 1))) for each in (HAS_COME, SEAT.c.since > lately_from))
+    query = sa.select(sa.func.count(), *some).select_from(SEAT)
+    statement = query.where(SEAT.c.group_id == group_id, is_sitting(SEAT), WAS_ASKED)
+    return Asked(*session.exec(statement).one())
+
+
+class PendingInvitation(NamedTuple):
+    """An invitation that is not sent yet. `inviter_id` is the person who asked for it."""
+
+    seat_id: int
+    inviter_id: int | None
+
+
+_INVITER = SEAT.alias("inviter")
+
+
+def waiting(session: Session, group_id: int) -> list[PendingInvitation]:
+    """List the invitations that are not sent yet, in the order of the pasted list."""
+    is_inviter = _INVITER.c.group_id == group_id, _INVITER.c.number == SEAT.c.added_by
+    inviter_id = sa.select(_INVITER.c.person_id).where(*is_inviter).limit(1).scalar_subquery()
+    pending = sa.select(SEAT.c.id, inviter_id).where(SEAT.c.group_id == group_id, is_sitting(SEAT), _WAITS)
+    query = pending.order_by(SEAT.c.id)
+    return [PendingInvitation(*row) for row in session.exec(query).all()]

@@ -1,0 +1,583 @@
+"""The only code that writes a member's role, vote or term, and the rules that it enforces.
+
+What a vote gave, only a vote changes. The rules look at states (a mandate, a pending vote, a disqualification) and not
+at commands, so imports, Undo and platform roles obey them too. See "Offices" in docs/guarantees.md.
+"""
+
+from __future__ import annotations
+
+from datetime import datetime, timedelta
+from enum import Enum, auto
+from typing import Final, Protocol
+
+from bot.blocks import Button, button
+from bot.errors import Refusal, not_allowed
+from bot.i18n import Code, Text, Words
+from bot.models.members import Group, Person, Role, Stage, higher
+from bot.rendering.role_labels import role_words, term_day
+from storage import audit, elections
+from storage.account import delegations, erased_accounts, linking
+from storage.db.session import Session
+from storage.engine import outbox
+from storage.groups import groups
+from storage.members import disqualifications, memberships, terms_of_office
+from storage.members.memberships import MemberSeat
+from storage.members.terms_of_office import Position
+from storage.polls import office_votes, voter_rolls
+from storage.polls.office_votes import OfficeVote
+from storage.polls.polls import PollBase
+
+APPOINTED, EXTENDED, CHANGED = "office.appointed", "office.extended", "office.changed"
+REMOVED, RESIGNED = "office.removed", "office.resigned"
+"""Kinds of audit entries."""
+ANNOUNCEMENT: Final = "office changes"
+"""The channel message about changes of office. Its subject is the group, their number, and the first audit entries."""
+MAX_ANNOUNCED: Final = 10
+DISQUALIFICATION_PERIOD: Final = timedelta(days=365)
+"""The shortest time for which a person who was voted out cannot be appointed again."""
+
+
+class Authority(Enum):
+    """What entitles a change other than a vote, whose authority is the poll itself."""
+
+    CALLER = auto()
+    """A coordinator's power to appoint, or a member's power over their own membership."""
+    ADMINISTRATOR = auto()
+    """An administrator of the workspace, for a group that has no coordinator left."""
+    TERM_END = auto()
+
+
+class Caller(audit.CallLike, Protocol):
+    """The part of a `bot.framework.feature.Call` that this module uses."""
+
+    @property
+    def group(self) -> Group: ...
+    @property
+    def person(self) -> Person: ...
+
+
+# States
+
+
+def get_office(seat: MemberSeat) -> Role:
+    """Return a member's role, or the higher one that a platform role gives them."""
+    return higher(seat.role, Role(seat.mapped_role) if seat.mapped_role else None)
+
+
+def is_office(position: Position) -> bool:
+    """Return whether a position is an office: facilitator, coordinator, or a seat with a term."""
+    return position.role.rank > Role.MEMBER.rank or position.until is not None
+
+
+def holds_office(seat: MemberSeat) -> bool:
+    """Return whether a member holds an office in their own right, and not by a platform role."""
+    return is_office(Position.of(seat)) or seat.mandate_poll_id is not None
+
+
+def has_mandate(seat: MemberSeat, now: datetime) -> bool:
+    """Return whether a vote gave a member their office and its term still runs.
+
+    A coordinator's mandate continues until the members choose a successor.
+    """
+    is_running = seat.term_until is None or now <= seat.term_until or seat.role is Role.COORDINATOR
+    return seat.mandate_poll_id is not None and is_running
+
+
+def has_elected_coordinator(session: Session, group_id: int) -> bool:
+    """Return whether any coordinator of a group holds a mandate."""
+    return any(
+        seat.mandate_poll_id for seat in memberships.with_role(session, group_id, Role.COORDINATOR.value)
+    )
+
+
+def is_protected(call: Caller, seat: MemberSeat) -> bool:
+    """Return whether the caller needs a vote of the members to take away this member's office.
+
+    That holds for everybody who was elected, and for all coordinators once the group's first poll has closed. An
+    invitation that has not been accepted can still be corrected.
+    """
+    if seat.until or seat.person_id == call.person.id:
+        return False
+    is_established = call.group.stage is not Stage.FORMING and not seat.expected
+    return has_mandate(seat, call.at) or (is_established and get_office(seat) is Role.COORDINATOR)
+
+
+def is_disqualified(call: Caller, person_id: int, role: Role) -> bool:
+    """Return whether only a vote can give a person this role, because of an earlier vote."""
+    own = disqualifications.find_end(call.tx, call.group.id, person_id, role, call.at)
+    return bool(own or _find_end_after_erasure(call, person_id, role))
+
+
+def _find_end_after_erasure(call: Caller, person_id: int, role: Role) -> datetime | None:
+    """Nothing says who an erased member was, so their disqualification applies to every account that was erased."""
+    end = disqualifications.find_end_for_erased(call.tx, call.group.id, role, call.at)
+    return end if end and erased_accounts.among(call.tx, linking.accounts(call.tx, person_id)) else None
+
+
+def is_extension(seat: MemberSeat, wanted: Position) -> bool:
+    """Return whether a member would keep their role for longer."""
+    if wanted.role is not seat.role or seat.term_until is None:
+        return False
+    return wanted.until is None or wanted.until > seat.term_until
+
+
+def _is_reduction(seat: MemberSeat, wanted: Position) -> bool:
+    is_shorter = wanted.until is not None and (seat.term_until is None or wanted.until < seat.term_until)
+    loses_office = seat.role is Role.COORDINATOR and (wanted.role is not seat.role or is_shorter)
+    return loses_office or (seat.votes and not wanted.votes)
+
+
+# Rules
+
+
+def require_can_change(
+    call: Caller, seat: MemberSeat, wanted: Position, authority: Authority = Authority.CALLER
+) -> None:
+    """Check that a member's role, vote or term can change without a vote.
+
+    Raises:
+        Refusal: Only a vote can make the change, or a pending vote has frozen the office.
+    """
+    is_own = seat.person_id == call.person.id
+    if authority is Authority.ADMINISTRATOR:
+        _require_no_coordinator(call)
+        _require_no_mandate(call, seat)
+        _require_qualified(call, seat.person_id, wanted.role)
+        return
+    if is_own and wanted.role.rank < seat.role.rank:
+        if is_office(wanted):
+            _require_qualified(call, seat.person_id, wanted.role)
+        return
+    _require_no_mandate(call, seat)
+    if is_own and is_extension(seat, wanted):
+        text = Text("Nobody can extend their own term. Ask another coordinator, or hold an election.")
+        raise not_allowed(text, button(Text("New election"), "election open", seat.group_id))
+    if _is_reduction(seat, wanted):
+        _require_not_protected(call, seat)
+    if not is_own or holds_office(seat) or is_office(wanted):
+        _require_not_frozen(call, seat)
+    if authority is Authority.CALLER and not is_own and (wanted.role is Role.OBSERVER or not wanted.votes):
+        _require_no_nominations(call, seat)
+    if authority is Authority.CALLER and (wanted.role.rank > seat.role.rank or is_extension(seat, wanted)):
+        require_can_appoint(call, wanted.role, seat)
+
+
+def require_can_appoint(call: Caller, role: Role, seat: MemberSeat | None = None) -> None:
+    """Check that a role can be given without a vote.
+
+    Args:
+        call: The caller, in the group.
+        role: The role to be given.
+        seat: The person's current or last membership, or None if they never had one.
+
+    Raises:
+        Refusal: The person was voted out of that role, or the members choose the coordinators.
+    """
+    if seat is not None:
+        _require_qualified(call, seat.person_id, role)
+    if role is not Role.COORDINATOR:
+        return
+    if vote := _find_vote_on_coordinators(call):
+        text = Text(
+            "Members are deciding who coordinates in {poll}. Nobody can be appointed until that is over.",
+            poll=Code(vote.poll.short),
+        )
+        raise not_allowed(text, make_proposal_button(call.group, seat), _make_details_button(vote))
+    if has_elected_coordinator(call.tx, call.group.id):
+        text = Text("Members elect the coordinators of this group. Only a vote can add one or renew a term.")
+        raise not_allowed(text, make_proposal_button(call.group, seat))
+
+
+def require_can_remove(call: Caller, seat: MemberSeat) -> None:
+    """Check that the caller can end somebody else's membership, or let another account act for it.
+
+    Raises:
+        Refusal: The member was elected, is a coordinator, or takes part in a pending vote about an office.
+    """
+    if seat.person_id == call.person.id:
+        return
+    _require_no_mandate(call, seat)
+    _require_not_protected(call, seat)
+    require_not_involved(call, seat)
+
+
+def require_not_involved(call: Caller, seat: MemberSeat) -> None:
+    """Check that a member is no candidate, subject, proposer or voter in a pending vote about an office.
+
+    Raises:
+        Refusal: They are, or they have been offered a vacant seat.
+    """
+    _require_not_frozen(call, seat)
+    for vote in office_votes.list_pending(call.tx, seat.group_id):
+        if seat.number == vote.poll.opener or voter_rolls.by_number(call.tx, vote.poll.id, seat.number):
+            raise _make_frozen_error(seat, vote)
+    _require_no_nominations(call, seat)
+
+
+def _require_no_nominations(call: Caller, seat: MemberSeat) -> None:
+    """Protect the voters of an election that has no roll yet. Any of them may still want to stand."""
+    if not seat.votes or seat.role is Role.OBSERVER or seat.pending or seat.expected:
+        return
+    for vote in office_votes.list_pending(call.tx, seat.group_id):
+        is_voter = vote.poll.purpose == elections.CALL and seat.since <= vote.poll.opens_at
+        if is_voter and delegations.list_own_accounts(call.tx, seat.person_id):
+            raise _make_frozen_error(seat, vote)
+
+
+def require_not_party(call: Caller, seat: MemberSeat) -> None:
+    """Check that no pending vote or offer of a vacant seat is about this member.
+
+    Raises:
+        Refusal: One is.
+    """
+    for vote in office_votes.list_pending(call.tx, seat.group_id):
+        if seat.number in vote.parties:
+            raise _make_frozen_error(seat, vote)
+    if elections.has_offer(call.tx, seat.group_id, seat.number, call.at):
+        text = Text(
+            "{name} has been offered a vacant seat. Wait for their answer, which takes 14 days at most.",
+            name=seat.name,
+        )
+        raise Refusal(text)
+
+
+def require_no_pending_vote(call: Caller) -> None:
+    """Check that the members are not deciding about an office.
+
+    Raises:
+        Refusal: They are.
+    """
+    for vote in office_votes.list_pending(call.tx, call.group.id):
+        text = Text(
+            "Members are deciding about an office in {poll}. Wait until that is over.",
+            poll=Code(vote.poll.short),
+        )
+        raise Refusal(text, buttons=(_make_details_button(vote),))
+
+
+def _require_not_frozen(call: Caller, seat: MemberSeat) -> None:
+    require_not_party(call, seat)
+    if get_office(seat) is Role.COORDINATOR and (vote := _find_vote_on_coordinators(call)):
+        raise _make_frozen_error(seat, vote)
+
+
+def _require_no_mandate(call: Caller, seat: MemberSeat) -> None:
+    if not has_mandate(seat, call.at):
+        return
+    is_own = seat.person_id == call.person.id
+    text: Words
+    if seat.term_until is None:
+        text = Text("The members elected {name}. Only a vote can change that.", name=seat.name)
+    elif is_own:
+        text = Text(
+            "You were elected until {day}. Only a vote can change that.", day=term_day(seat.term_until)
+        )
+    else:
+        day = term_day(seat.term_until)
+        text = Text("{name} was elected until {day}. Only a vote can change that.", name=seat.name, day=day)
+    new_election = button(Text("New election"), "election open", seat.group_id)
+    raise not_allowed(text, new_election if is_own else make_recall_button(seat))
+
+
+def _require_not_protected(call: Caller, seat: MemberSeat) -> None:
+    if is_protected(call, seat):
+        text = Text("{name} is a coordinator. Only the members can change that, by a vote.", name=seat.name)
+        raise not_allowed(text, make_recall_button(seat))
+
+
+def _require_qualified(call: Caller, person_id: int, role: Role) -> None:
+    own_end = disqualifications.find_end(call.tx, call.group.id, person_id, role, call.at)
+    end = own_end or _find_end_after_erasure(call, person_id, role)
+    if end is None:
+        return
+    seat = memberships.latest(call.tx, call.group.id, person_id)
+    assert seat is not None, "only a current or former member is checked"
+    if own_end:
+        text = Text(
+            "{name} lost an office by a vote or resigned from an elected one."
+            " Until {day}, only a vote can make them {role}.",
+            name=seat.name,
+            day=term_day(end),
+            role=role_words(role),
+        )
+    else:
+        text = Text(
+            "A former office holder has erased their data, and Convenor cannot rule out that this is {name}."
+            " Until {day}, only a vote can make them {role}.",
+            name=seat.name,
+            day=term_day(end),
+            role=role_words(role),
+        )
+    new_election = button(Text("New election"), "election open", seat.group_id)
+    raise not_allowed(
+        text, make_proposal_button(call.group, seat) if role is Role.COORDINATOR else new_election
+    )
+
+
+def _require_no_coordinator(call: Caller) -> None:
+    if any(get_office(seat) is Role.COORDINATOR for seat in memberships.coordinators(call.tx, call.group.id)):
+        text = Text(
+            "An administrator can appoint a coordinator only if none is left. Any member can ask for a vote."
+        )
+        raise not_allowed(text, make_proposal_button(call.group))
+
+
+def _find_vote_on_coordinators(call: Caller) -> OfficeVote | None:
+    pending = office_votes.list_pending(call.tx, call.group.id)
+    return next((vote for vote in pending if vote.role is Role.COORDINATOR), None)
+
+
+def _make_frozen_error(seat: MemberSeat, vote: OfficeVote) -> Refusal:
+    text = Text(
+        "{name} takes part in {poll}, where members decide who has a role. Wait until that is over.",
+        name=seat.name,
+        poll=Code(vote.poll.short),
+    )
+    return Refusal(text, buttons=(_make_details_button(vote),))
+
+
+def _make_details_button(vote: OfficeVote) -> Button:
+    return button(Text("Details"), "poll show", vote.poll.group_id, poll=vote.poll.key)
+
+
+def make_recall_button(seat: MemberSeat) -> Button:
+    """Return the button that opens the form for recalling a member."""
+    return Button(Text("Ask members"), "member replace", (*seat.mark, ("window", "yes")))
+
+
+def make_proposal_button(group: Group, seat: MemberSeat | None = None) -> Button:
+    """Return the button that opens the form for proposing an additional coordinator."""
+    nominee = {"by": f"#{seat.number}"} if seat is not None and seat.until is None else {}
+    return button(Text("Ask members"), "member replace", group.id, **nominee, window="yes")
+
+
+# Changes
+
+
+def change_office(
+    call: Caller, seat: MemberSeat, wanted: Position, authority: Authority | PollBase = Authority.CALLER
+) -> None:
+    """Change a member's role, vote or term.
+
+    A change on the caller's authority is logged and announced here. For any other the calling code logs the cause.
+
+    Args:
+        call: The caller, in the group.
+        seat: The membership as it is now.
+        wanted: What it shall become.
+        authority: What entitles the change. A poll gives a mandate; to take one away by a vote, use `vote_out`.
+
+    Raises:
+        Refusal: See `require_can_change`.
+    """
+    if isinstance(authority, PollBase):
+        disqualifications.lift(call.tx, seat.group_id, seat.person_id, wanted.role.value)
+        elections.settle_place(call.tx, seat.group_id, seat.number)
+        _write(call, seat, wanted, authority.id)
+        return
+    require_can_change(call, seat, wanted, authority)
+    _disqualify_resigned(call, seat)
+    _write(call, seat, wanted, None)
+    if authority is Authority.CALLER:
+        _log(call, _classify_change(call, seat, wanted), seat, wanted)
+
+
+def _classify_change(call: Caller, seat: MemberSeat, wanted: Position) -> str:
+    if holds_office(seat) and wanted.role.rank < seat.role.rank:
+        return RESIGNED if seat.person_id == call.person.id else REMOVED
+    if is_extension(seat, wanted):
+        return EXTENDED
+    if is_office(wanted) and (wanted.role is not seat.role or not holds_office(seat)):
+        return APPOINTED
+    return CHANGED if is_office(wanted) else "member.role"
+
+
+def vote_out(call: Caller, seat: MemberSeat, role: Role, until: datetime | None) -> bool:
+    """Take an office away by a vote, and return whether the member still held it.
+
+    They are disqualified even if they resigned or left before the result.
+
+    Args:
+        call: The caller, in the group.
+        seat: The member's current or last membership.
+        role: The office.
+        until: The end of the term that the vote decided, or None if it has none.
+    """
+    disqualify(call, seat, role, until)
+    was_mapped = seat.mapped_role == role.value
+    if was_mapped:
+        _write_mapped_role(call, seat, None)
+    return end_term(call, seat, role) or was_mapped
+
+
+def end_term(call: Caller, seat: MemberSeat, role: Role) -> bool:
+    """End a term because a vote has filled its seat, and return whether the member still held it.
+
+    An ended membership loses the office too, or Undo could bring it back.
+    """
+    if seat.role is not role or not holds_office(seat):
+        return False
+    elections.settle_place(call.tx, seat.group_id, seat.number)
+    _write(call, seat, Position.after_term(seat), None)
+    return seat.until is None
+
+
+def disqualify(call: Caller, seat: MemberSeat, role: Role, until: datetime | None) -> None:
+    """Bar the appointment of a person whom the members rejected, until `until` and for a year at least."""
+    end = call.at + DISQUALIFICATION_PERIOD
+    disqualifications.add(call.tx, seat.id, role, max(end, until or end))
+
+
+def _disqualify_resigned(call: Caller, seat: MemberSeat) -> None:
+    """Stop an elected officer from trading their term for a longer appointment."""
+    if has_mandate(seat, call.at) and seat.term_until and seat.role.rank > Role.MEMBER.rank:
+        disqualifications.add(call.tx, seat.id, seat.role, seat.term_until)
+
+
+def appoint_founder(session: Session, seat_id: int) -> None:
+    """Make the first member of a new group its coordinator."""
+    memberships.get_row(session, seat_id).role = Role.COORDINATOR
+
+
+def end_membership(call: Caller, seat: MemberSeat, entry: int, *, removed: bool = False) -> None:
+    """End a membership, and announce it if an office ends with it. `entry` is the audit entry that gives the cause."""
+    _disqualify_resigned(call, seat)
+    memberships.end(call.tx, seat.id, call.at, removed=removed)
+    if holds_office(seat):
+        announce(call, entry)
+
+
+def restore_membership(call: Caller, seat: MemberSeat, entry: int) -> None:
+    """Undo the end of a membership. `entry` is the audit entry that says so.
+
+    Raises:
+        Refusal: Its office could not be given to this person now, or a vote on it has opened meanwhile.
+    """
+    assert seat.until is not None, "it has ended"
+    if seat.removed:
+        require_can_appoint(call, seat.role, seat)
+    for vote in office_votes.list_pending(call.tx, seat.group_id) if holds_office(seat) else ():
+        if vote.role is seat.role and vote.poll.opens_at >= seat.until and seat.number not in vote.parties:
+            text = Text("A vote on this office has opened since. You can join again as a member.")
+            raise Refusal(text, buttons=(_make_details_button(vote),))
+    if has_mandate(seat, call.at):
+        disqualifications.lift(call.tx, seat.group_id, seat.person_id, seat.role.value)
+    memberships.give_back(call.tx, seat.id)
+    if holds_office(seat):
+        announce(call, entry)
+
+
+def restore_term(call: Caller, seat: MemberSeat, before: Position, term_count: int) -> None:
+    """Undo the release of a member whose term had ended.
+
+    Raises:
+        Refusal: See `require_can_change`.
+    """
+    change_office(call, seat, before, Authority.TERM_END)
+    memberships.get_row(call.tx, seat.id).terms = term_count
+
+
+def require_can_hand_over(call: Caller, seat: MemberSeat, person_id: int | None = None) -> None:
+    """Check that a coordinator can choose who uses a membership, which counts as a removal and an appointment.
+
+    Raises:
+        Refusal: It is protected or on the roll of a pending vote, or its role cannot be given now.
+    """
+    require_can_remove(call, seat)
+    require_can_appoint(
+        call, seat.role, memberships.latest(call.tx, seat.group_id, person_id) if person_id else None
+    )
+
+
+def merge_offices(call: Caller, ended: MemberSeat, kept: MemberSeat) -> None:
+    """Give the remaining one of a person's two memberships the higher office, with its term and mandate."""
+    if ended.role.rank > kept.role.rank or (ended.role is kept.role and has_mandate(ended, call.at)):
+        elections.settle_place(call.tx, ended.group_id, ended.number)
+        _write(call, kept, Position(ended.role, ended.term_until, kept.votes), ended.mandate_poll_id)
+        memberships.get_row(call.tx, kept.id).terms = ended.terms
+
+
+def _write(call: Caller, seat: MemberSeat, new: Position, mandate_poll_id: int | None) -> None:
+    count = 0 if new.until is None else terms_of_office.next_term(seat, new.role)
+    if new.until and seat.term_until and seat.role is new.role and mandate_poll_id is None:
+        # A new date for a term that is far from its end is a correction, and not a further term.
+        is_renewed = (
+            seat.term_until <= call.at + terms_of_office.SOON
+            and new.until > seat.term_until + terms_of_office.SOON
+        )
+        count = count if is_renewed else seat.terms
+    row = memberships.edit_voter(call.tx, seat.id, call.at)
+    row.role, row.votes, row.mandate_poll_id = new.role, new.votes, mandate_poll_id
+    row.term_until, row.terms = new.until, count
+    if seat.term_until or new.until:
+        terms_of_office.watch(call.tx, seat.group_id, new.until, call.at)
+
+
+# Offices by a platform role
+
+
+def set_mapped_role(call: Caller, seat: MemberSeat, role: Role | None) -> bool:
+    """Set the office that a member has by a platform role, and return whether they have it.
+
+    A platform role appoints nobody whom a coordinator could not appoint.
+    """
+    mapped = Role(seat.mapped_role) if seat.mapped_role else None
+    if role is mapped:
+        return True
+    is_gain = role is not None and (mapped is None or role.rank > mapped.rank)
+    if role is not None and is_gain:
+        try:
+            require_can_appoint(call, role, seat)
+        except Refusal:
+            return False
+    _write_mapped_role(call, seat, role)
+    office = higher(seat.role, role)
+    if office is not get_office(seat) and max(office.rank, get_office(seat).rank) > Role.MEMBER.rank:
+        _log(call, APPOINTED if is_gain else REMOVED, seat, Position(office, votes=seat.votes), by=None)
+    return True
+
+
+def keep_mapped_role(call: Caller, seat: MemberSeat) -> None:
+    """Turn the office that a member has by a platform role into their own."""
+    own = Position(get_office(seat), votes=seat.votes)
+    _write_mapped_role(call, seat, None)
+    if own.role is not seat.role:
+        _write(call, seat, own, None)
+        _log(call, "member.role", seat, own, by=None)
+
+
+def _write_mapped_role(call: Caller, seat: MemberSeat, role: Role | None) -> None:
+    row = memberships.get_row(call.tx, seat.id)
+    row.mapped_role = role.value if role else ""
+    if seat.lent is not None and seat.lent.value == seat.mapped_role and seat.lent_until is None:
+        row.lent_role = None
+
+
+# The audit log and the channel
+
+
+def _log(call: Caller, kind: str, seat: MemberSeat, new: Position, by: int | None = audit.CALLER) -> None:
+    facts = {"participant": seat.number, **new.facts}
+    if new.votes is not seat.votes:
+        facts["votes"] = "yes" if new.votes else "no"
+    entry = audit.note(call, kind, audit.NewThing(seat.group_id, f"#{seat.number}"), facts, by=by)
+    if kind != "member.role":
+        announce(call, entry)
+
+
+def announce(call: Caller, entry: int) -> None:
+    """Tell the group's channels of the change of office in an audit entry.
+
+    Changes that are committed together, such as those of an import, share one message.
+    """
+    session, group_id, now = call.tx, call.group.id, call.at
+    key = announce, group_id
+    session.shared.setdefault(key, []).append(entry)
+
+    def post() -> None:
+        entries = session.shared.pop(key)
+        subject = "/".join(map(str, (group_id, len(entries), *entries[:MAX_ANNOUNCED])))
+        for home in groups.homes(session, group_id):
+            outbox.post(session, ANNOUNCEMENT, subject, home, now)
+
+    session.at_end(key, post)

@@ -1,0 +1,52 @@
+"""Earlier states of memberships, from which the voter roll of a past day is reconstructed."""
+
+from datetime import datetime, timedelta
+from typing import Final
+
+import sqlalchemy as sa
+from sqlmodel import Field, col
+
+from bot.i18n import Text
+from bot.models.members import Role
+from storage.db.base import Model, UtcDateTime, moment, personal, table
+from storage.db.session import Session
+from storage.groups.tables import SEAT
+
+RECORD_PERIOD: Final = timedelta(days=14)
+"""How long before voting begins the roll of a vote about an office is taken (its record date)."""
+
+
+class VoterHistoryRow(Model, table=True):
+    """The state of a membership immediately before it changed at `changed_at`."""
+
+    __tablename__ = "voter_history"
+
+    id: int | None = Field(default=None, primary_key=True)
+    seat_id: int = personal(Text("recent changes to your membership"), foreign_key="seat.id", index=True)
+    changed_at: datetime = moment()
+    had_vote: bool
+    stakeholder_id: int | None = Field(default=None, foreign_key="stakeholder.id")
+    affiliation: str = personal()
+
+
+VOTER_HISTORY = table(VoterHistoryRow)
+
+
+def has_vote(seat: sa.FromClause) -> sa.ColumnElement[bool]:
+    """Return the condition that a membership carries a vote."""
+    return seat.c.votes & ~seat.c.pending & (seat.c.role != Role.OBSERVER)
+
+
+def save_state(session: Session, seat_id: int, now: datetime) -> None:
+    """Save the current state of a membership that is about to change."""
+    is_expired = col(VoterHistoryRow.changed_at) < now - RECORD_PERIOD
+    session.exec(sa.delete(VoterHistoryRow).where(col(VoterHistoryRow.seat_id) == seat_id, is_expired))
+    state = {
+        "seat_id": SEAT.c.id,
+        "changed_at": sa.literal(now, UtcDateTime),
+        "had_vote": has_vote(SEAT),
+        "stakeholder_id": SEAT.c.stakeholder_id,
+        "affiliation": SEAT.c.affiliation,
+    }
+    query = sa.select(*state.values()).where(SEAT.c.id == seat_id)
+    session.exec(sa.insert(VOTER_HISTORY).from_select(list(state), query, include_defaults=False))

@@ -1,0 +1,289 @@
+"""Counts, lists and bulk changes of comments. A poll may have thousands."""
+
+from __future__ import annotations
+
+from datetime import datetime
+from typing import Any, NamedTuple
+
+import sqlalchemy as sa
+from sqlmodel import col, select
+
+from storage.audit import opened_text
+from storage.db.session import Session
+from storage.groups.tables import FACILITATES, PRESENT, SEAT
+from storage.members.memberships import named
+from storage.objections.objections import (
+    COMMENT_KIND,
+    OBJECTION,
+    OBJECTIONS,
+    Objection,
+    ObjectionRow,
+    State,
+    consultations,
+    is_about,
+)
+from storage.polls.polls import COMMENTS, IS_WHOLE, POLL, QUESTION
+
+GOOD, CHANGES, NOT_GOOD = "good", "changes", "not-good"
+"""The opinions of the text that a comment can give."""
+
+
+class Heard(NamedTuple):
+    """The number of comments on a text, in total and by opinion."""
+
+    comments: int
+    waiting: int
+    """Those without an answer."""
+    good: int
+    changes: int
+    not_good: int
+
+    @property
+    def answered(self) -> int:
+        """The number of comments that have a response."""
+        return self.comments - self.waiting
+
+
+_GONE = State.WITHDRAWN, State.HIDDEN
+_IS_COMMENT = OBJECTION.c.kind == COMMENT_KIND
+_ARE_COMMENTS = _IS_COMMENT, OBJECTION.c.state.not_in(_GONE)
+_about = POLL.alias("about")
+_IS_CANCELLED = sa.exists().where(_about.c.id == OBJECTION.c.poll_id, _about.c.state == "withdrawn")
+WAITS = (OBJECTION.c.state == State.OPEN) & (OBJECTION.c.answer_seq == 0) & ~_IS_CANCELLED
+"""The condition that a comment awaits a response. Comments on a cancelled item cannot be answered."""
+
+
+def _count_where(are: sa.ColumnElement[bool]) -> sa.ColumnElement[int]:
+    return sa.func.coalesce(sa.func.sum(sa.case((are, 1), else_=0)), 0)
+
+
+_opinions = (_count_where(OBJECTION.c.opinion == each) for each in (GOOD, CHANGES, NOT_GOOD))
+_HEARD = sa.select(sa.func.count(), _count_where(WAITS), *_opinions).where(*_ARE_COMMENTS, ~_IS_CANCELLED)
+
+
+_HEARD_ON_POLL = _HEARD.where(is_about(sa.bindparam("poll_id")))
+
+
+def heard(session: Session, poll_id: int) -> Heard:
+    """Count the comments on a poll and its items."""
+    return Heard(*session.exec(_HEARD_ON_POLL, params={"poll_id": poll_id}).one())
+
+
+_GROUP_ID = sa.bindparam("group_id", type_=sa.Integer)
+_comment = OBJECTION.alias("comment")
+_HAS_UNANSWERED = sa.exists().where(
+    _comment.c.poll_id == POLL.c.id, _comment.c.state == State.OPEN, _comment.c.answer_seq == 0
+)
+_RUNNING = sa.select(POLL.c.id).where(
+    POLL.c.group_id == _GROUP_ID,
+    POLL.c.method == COMMENTS,
+    (POLL.c.state == "open") | ((POLL.c.state == "closed") & _HAS_UNANSWERED),
+)
+_HEARD_IN_GROUP = _HEARD.where(OBJECTION.c.group_id == _GROUP_ID, OBJECTION.c.poll_id.in_(_RUNNING))
+
+
+def in_group(session: Session, group_id: int) -> Heard:
+    """Count the comments in a group's public comment polls that are open or still have unanswered comments."""
+    return Heard(*session.exec(_HEARD_IN_GROUP, params={"group_id": group_id}).one())
+
+
+def newest(session: Session, poll_id: int, most: int, skip: int = 0) -> list[Objection]:
+    """List the comments on a poll, newest first."""
+    query = OBJECTIONS.where(is_about(poll_id), *_ARE_COMMENTS)
+    statement = query.order_by(OBJECTION.c.number.desc()).limit(most).offset(skip)
+    return [Objection.model_validate(row) for row in session.exec(statement).all()]
+
+
+def in_order(session: Session, poll_id: int, most: int, skip: int) -> list[Objection]:
+    """List the comments that `heard` counts, item by item, oldest first."""
+    query = OBJECTIONS.where(is_about(poll_id), *_ARE_COMMENTS, ~_IS_CANCELLED)
+    statement = query.order_by(OBJECTION.c.poll_id, OBJECTION.c.number).limit(most).offset(skip)
+    return [Objection.model_validate(row) for row in session.exec(statement).all()]
+
+
+def changing(session: Session, poll_id: int) -> int:
+    """Count the comments whose published response changes the text."""
+    changes = OBJECTION.c.resolution == "changes", OBJECTION.c.state != State.HELD
+    query = sa.select(sa.func.count()).where(is_about(poll_id), *_ARE_COMMENTS, ~_IS_CANCELLED, *changes)
+    return session.scalars(query).one()
+
+
+def without_answer(session: Session, poll_id: int, most: int) -> list[Objection]:
+    """List the unanswered comments, confirmed ones first and then oldest first."""
+    query = OBJECTIONS.where(is_about(poll_id), _IS_COMMENT, WAITS)
+    statement = query.order_by(OBJECTION.c.unconfirmed, OBJECTION.c.number).limit(most)
+    return [Objection.model_validate(row) for row in session.exec(statement).all()]
+
+
+def waiting(session: Session, poll_id: int, unconfirmed: bool = False) -> int:
+    """Count the confirmed comments that await a response, or the unconfirmed ones.
+
+    Anyone can forge an unconfirmed comment, so only confirmed ones hold up the next stage.
+    """
+    kind = OBJECTION.c.unconfirmed == unconfirmed
+    query = sa.select(sa.func.count()).where(is_about(poll_id), _IS_COMMENT, WAITS, kind)
+    return session.scalars(query).one()
+
+
+def that_changed(session: Session, poll_id: int, most: int) -> list[Objection]:
+    """List the comments on exactly this poll or item whose response changes the text."""
+    changes = OBJECTION.c.resolution == "changes"
+    query = OBJECTIONS.where(OBJECTION.c.poll_id == poll_id, *_ARE_COMMENTS, changes)
+    statement = query.order_by(OBJECTION.c.number).limit(most)
+    return [Objection.model_validate(row) for row in session.exec(statement).all()]
+
+
+# Queries for the inbox
+
+
+class WaitingText(NamedTuple):
+    """A public comment poll with the number of comments that await a response."""
+
+    poll_id: int
+    poll_key: str
+    number: int
+    group_id: int
+    question: str
+    closes_at: datetime
+    waiting: int
+
+
+_TEXT = POLL.c.id, POLL.c.key, POLL.c.number, POLL.c.group_id, QUESTION, POLL.c.closes_at
+_part = POLL.alias("part")
+_TEXTS = (
+    sa.select(*_TEXT, sa.func.count())
+    .join(_part, (_part.c.id == POLL.c.id) | (_part.c.part_of == POLL.c.id))
+    .join(OBJECTION, OBJECTION.c.poll_id == _part.c.id)
+    .where(
+        POLL.c.method == COMMENTS,
+        POLL.c.state != "withdrawn",
+        IS_WHOLE,
+        _IS_COMMENT,
+        WAITS,
+    )
+    .group_by(*_TEXT)
+    .order_by(POLL.c.closes_at, POLL.c.id)
+)
+
+
+_asked = POLL.alias("asked")
+
+
+def _is_text_of(poll_ids: sa.Select[Any]) -> sa.ColumnElement[bool]:
+    """Build the condition that a poll is among the selected ones, or has an item that is."""
+    wholes = sa.select(sa.func.coalesce(_asked.c.part_of, _asked.c.id)).where(_asked.c.id.in_(poll_ids))
+    return POLL.c.id.in_(wholes)
+
+
+_IS_RESPONDER = sa.exists().where(
+    SEAT.c.group_id == POLL.c.group_id,
+    SEAT.c.person_id == sa.bindparam("person_id"),
+    PRESENT,
+    (SEAT.c.number == POLL.c.opener) | FACILITATES,
+)
+_TO_ANSWER = _TEXTS.where(
+    _is_text_of(consultations(sa.bindparam("person_id"), State.OPEN)), _IS_RESPONDER
+).limit(sa.bindparam("limit"))
+
+
+def to_answer(session: Session, person_id: int, most: int) -> list[WaitingText]:
+    """List the polls with unanswered comments that a person proposed or facilitates, in all their groups."""
+    rows = session.exec(_TO_ANSWER, params={"person_id": person_id, "limit": most}).all()
+    return [WaitingText(*row) for row in rows]
+
+
+_WITH_OPEN_COMMENTS = sa.select(_comment.c.poll_id).where(
+    _comment.c.group_id == _GROUP_ID, _comment.c.was_asked_for == sa.true(), _comment.c.state == State.OPEN
+)
+_OF_GROUP = _TEXTS.where(_is_text_of(_WITH_OPEN_COMMENTS))
+
+
+def of_group(session: Session, group_id: int) -> list[WaitingText]:
+    """List a group's public comment polls that have unanswered comments."""
+    return [WaitingText(*row) for row in session.exec(_OF_GROUP, params={"group_id": group_id}).all()]
+
+
+def authors(session: Session, poll_id: int, answer_seq: int) -> list[int]:
+    """List the person ids of the authors whose comments received the response in the audit entry `answer_seq`."""
+    return _list_authors(session, poll_id, OBJECTION.c.answer_seq == answer_seq)
+
+
+def held_back_from(session: Session, poll_id: int) -> list[int]:
+    """List the person ids of the authors whose responses are being withheld."""
+    return _list_authors(session, poll_id, OBJECTION.c.state == State.HELD)
+
+
+def _list_authors(session: Session, poll_id: int, condition: sa.ColumnElement[bool]) -> list[int]:
+    seat = (SEAT.c.group_id == OBJECTION.c.group_id) & (SEAT.c.number == OBJECTION.c.raised_by)
+    query = sa.select(SEAT.c.person_id).distinct().join(OBJECTION, seat)
+    return list(session.scalars(query.where(_IS_COMMENT, is_about(poll_id), condition)))
+
+
+# Changes
+
+
+def _match_identical(poll_id: int, objection_id: int, text: str) -> sa.ColumnElement[bool]:
+    """Build the condition for a comment and all unanswered comments with the same text."""
+    matches = OBJECTION.c.id == objection_id
+    if text:  # Erased texts are all empty, but they were not identical.
+        matches |= (opened_text(OBJECTION.c.group_id, OBJECTION.c.text_seq, "text") == text) & WAITS
+    return (OBJECTION.c.poll_id == poll_id) & _IS_COMMENT & matches
+
+
+def answer(
+    session: Session,
+    poll_id: int,
+    objection_id: int,
+    text: str,
+    state: str,
+    resolution: str,
+    answered_by: int,
+    answer_seq: int,
+) -> int:
+    """Give one response to a comment and all unanswered ones with the same text, and return their number."""
+    query = (
+        sa.update(ObjectionRow)
+        .where(_match_identical(poll_id, objection_id, text))
+        .values(state=state, resolution=resolution, answered_by=answered_by, answer_seq=answer_seq)
+    )
+    return len(session.exec(query.returning(col(ObjectionRow.id))).all())
+
+
+def release(session: Session, poll_id: int) -> None:
+    """Publish the responses that were being withheld."""
+    held = is_about(poll_id), col(ObjectionRow.state) == State.HELD
+    session.exec(sa.update(ObjectionRow).where(*held).values(state=State.ANSWERED))
+
+
+def states_of_alike(session: Session, poll_id: int, objection_id: int, text: str) -> list[tuple[int, State]]:
+    """List the id and status of each comment that `hide` would hide."""
+    query = select(ObjectionRow.id, ObjectionRow.state).where(_match_identical(poll_id, objection_id, text))
+    return [(comment_id, state) for comment_id, state in session.exec(query).all()]
+
+
+def hide(session: Session, poll_id: int, objection_id: int, text: str, ruled_by: int, ruling_seq: int) -> int:
+    """Hide a comment and all unanswered ones with the same text, and return their number."""
+    query = (
+        sa.update(ObjectionRow)
+        .where(_match_identical(poll_id, objection_id, text))
+        .values(state=State.HIDDEN, ruled_by=ruled_by, ruling_seq=ruling_seq)
+    )
+    return len(session.exec(query.returning(col(ObjectionRow.id))).all())
+
+
+class HiddenComments(NamedTuple):
+    """The number of comments that were hidden together, by whom and why."""
+
+    comments: int
+    name: str
+    why: str
+
+
+def hidden(session: Session, poll_id: int) -> list[HiddenComments]:
+    """List the rulings that hid comments on a poll, oldest first."""
+    by = OBJECTION.c.group_id, OBJECTION.c.ruled_by, OBJECTION.c.ruling_seq
+    why = opened_text(OBJECTION.c.group_id, OBJECTION.c.ruling_seq, "ruling")
+    query = sa.select(sa.func.count(), named(OBJECTION.c.group_id, OBJECTION.c.ruled_by), why)
+    is_hidden = _IS_COMMENT, OBJECTION.c.state == State.HIDDEN
+    statement = query.where(is_about(poll_id), *is_hidden).group_by(*by).order_by(OBJECTION.c.ruling_seq)
+    return [HiddenComments(*row) for row in session.exec(statement).all()]

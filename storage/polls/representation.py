@@ -1,0 +1,61 @@
+"""The stakeholder group of a member who has several mapped platform roles.
+
+The first role applies. The member can choose another until their first vote has been counted.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from typing import TYPE_CHECKING
+
+import sqlalchemy as sa
+from sqlmodel import select
+
+from storage.members import memberships, role_mappings, sync_state
+from storage.members.role_mappings import Mark
+from storage.polls.ballots import BALLOT, TURNOUT
+from storage.polls.polls import POLL
+from storage.polls.voter_rolls import ROLL, RollRow, has_number
+
+if TYPE_CHECKING:
+    from storage.db.session import Session
+
+
+def choices(session: Session, group_id: int, seat_id: int) -> list[Mark]:
+    """List the other role mappings that a member can still choose to represent."""
+    seat = memberships.seat(session, seat_id)
+    if seat is None or not seat.held_by:
+        return []
+    others = sync_state.roles_of(session, seat.person_id) - {seat.held_by}
+    if not others:
+        return []
+    voted = (
+        sa.exists().where(each.c.poll_id == POLL.c.id, each.c.seat_id == seat_id)
+        for each in (BALLOT, TURNOUT)
+    )
+    counted = sa.select(POLL.c.id).where(POLL.c.group_id == group_id, POLL.c.state != "open", sa.or_(*voted))
+    if session.scalar(counted.limit(1)) is not None:
+        return []
+    return [
+        mark for mark in role_mappings.of_group(session, group_id) if mark.mark in others and mark.stakeholder
+    ]
+
+
+def _match_entry(poll_id: int, number: int) -> sa.ColumnElement[bool]:
+    return (ROLL.c.poll_id == poll_id) & has_number(poll_id, number)
+
+
+def roles_in(session: Session, poll_id: int, number: int) -> tuple[str, ...]:
+    """Return the platform roles that a voter had when the poll opened, as far as they are known."""
+    return session.scalar(select(RollRow.roles).where(_match_entry(poll_id, number))) or ()
+
+
+def limit_roles(session: Session, poll_id: int, number: int, possible: Collection[str]) -> None:
+    """Limit the roles of a voter who joined the roll late to those that they could have had at the opening."""
+    roles = tuple(role for role in roles_in(session, poll_id, number) if role in possible)
+    session.exec(sa.update(RollRow).where(_match_entry(poll_id, number)).values(roles=roles))
+
+
+def move(session: Session, poll_id: int, number: int, stakeholder: str) -> None:
+    """Change a voter's stakeholder group on the roll of an open poll."""
+    session.exec(sa.update(RollRow).where(_match_entry(poll_id, number)).values(stakeholder=stakeholder))

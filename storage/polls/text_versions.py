@@ -1,0 +1,164 @@
+"""Text versions. A ballot stores a digest of the texts that its voter read, and counts while its poll lists it.
+
+Everyone reads the original text, and the card in the group's language. A voter also reads the translation into their
+own language, if there is one, so a poll lists one digest per language. A part is read with its poll's heading.
+
+A button does not know who will click it, so it carries one digest of the poll's texts in all languages.
+"""
+
+from __future__ import annotations
+
+import json
+from base64 import urlsafe_b64encode
+from collections.abc import Iterable, Mapping, Sequence
+from functools import lru_cache
+from hashlib import sha256
+from itertools import islice
+from typing import Any, Final
+
+import sqlalchemy as sa
+from sqlalchemy.ext.compiler import compiles
+from sqlalchemy.sql.compiler import SQLCompiler
+from sqlalchemy.sql.functions import FunctionElement
+from sqlmodel import Field
+
+from bot.frozen import frozen
+from storage.db.base import KeptStrings, KeptText, Model, enum, strings
+from storage.polls import translations as in_languages
+from storage.polls.states import State
+
+EVERYBODY: Final = ""
+"""The language code for the texts that all voters read."""
+_MOST_SHOWN: Final = 20
+"""The number of later edits after which a button expires, even if none of them changed its meaning."""
+_as_json: Final = json.JSONEncoder(sort_keys=True, check_circular=False).encode
+_as_stored: Final = json.JSONEncoder(separators=(",", ":"), check_circular=False).encode
+
+
+def digest_of(*texts: object) -> str:
+    """Hash texts to 16 characters (96 bits of SHA-256 over their JSON), which is all that fits on a button."""
+    return urlsafe_b64encode(sha256(_as_json(texts).encode()).digest()[:12]).decode()
+
+
+@frozen
+class Readings:
+    """The digests that a poll lists."""
+
+    current: Mapping[str, str]
+    """By language, the digest for a vote that is cast now."""
+    older: Mapping[str, str]
+    """Earlier digests that still count, with their language: a spelling was corrected, or a translation added."""
+    shown: Mapping[str, Sequence[str]]
+    """The digests on buttons, newest first, each with the languages whose translation has changed since."""
+
+    def counts(self, digest: str) -> bool:
+        """Return whether a ballot with this digest counts."""
+        return digest in self.current.values() or digest in self.older
+
+    def of_voter(self, languages: Iterable[str]) -> str:
+        """Return the digest for a voter who reads these languages, in order of preference."""
+        for language in languages:
+            if language in self.current:
+                return self.current[language]
+        return self.current[EVERYBODY]
+
+    def is_current(self, shown: str, languages: Iterable[str]) -> bool:
+        """Return whether a button with this digest still means the same to a reader of these languages."""
+        return shown in self.shown and set(self.shown[shown]).isdisjoint(languages)
+
+    def after(self, current: Mapping[str, str], shown: str, changed: str | None) -> Readings:
+        """Return the digests after an edit.
+
+        `changed` is the language whose readers must vote again, `EVERYBODY` for all voters, or None for none.
+        """
+        if changed == EVERYBODY:
+            return Readings(current, {}, {shown: ()})
+        counted = {**self.older, **{digest: language for language, digest in self.current.items()}}
+        older = {
+            digest: language
+            for digest, language in counted.items()
+            if language != changed and digest not in current.values()
+        }
+        buttons = {
+            digest: sorted({*since, changed}) if changed else since
+            for digest, since in islice(self.shown.items(), _MOST_SHOWN)
+            if digest != shown
+        }
+        return Readings(current, older, {shown: (), **buttons})
+
+
+@lru_cache(maxsize=1024)  # Many people read the same poll, and its hundred parts.
+def read(stored: str) -> Readings:
+    """Parse the `readings` column, which is empty until the poll opens."""
+    return Readings(**json.loads(stored)) if stored else Readings({}, {}, {})
+
+
+def write(readings: Readings) -> str:
+    """Serialize digests for the `readings` column."""
+    return _as_stored({"current": readings.current, "older": readings.older, "shown": readings.shown})
+
+
+class Asked(Model):
+    """The texts of a poll, other than its question, that are only stored and shown.
+
+    To add one, declare it here and in `Asked` in `commands/polls/commands.py`. It can then be entered and edited, and
+    appears in the audit log, in the details and on the web page.
+    """
+
+    text: KeptText = ""
+    link: KeptText = ""
+
+    @staticmethod
+    def of(told: object) -> dict[str, Any]:
+        """Return these fields of a poll or a command, by name."""
+        return {name: getattr(told, name) for name in Asked.model_fields}
+
+
+class Texts(Asked):
+    """The columns of a poll from which its digests are computed."""
+
+    id: int = Field(default=None, primary_key=True)
+    key: KeptText = Field(unique=True)
+    part: KeptText = Field(default="", sa_column_kwargs={"server_default": ""})
+    """The number that a part has in the text, such as "35.2". Empty unless this is a part."""
+    state: State = enum(State)
+    question: KeptText
+    options: KeptStrings = strings()
+    """Empty if the method defines the options."""
+    translations: KeptText = Field(default="", sa_column_kwargs={"server_default": ""})
+    """The texts in other languages, as JSON: see `translations.py`."""
+    readings: KeptText = Field(default="", sa_column_kwargs={"server_default": ""})
+    """The digests of the texts for which votes count, as JSON: see `Readings`."""
+
+    @property
+    def translated(self) -> in_languages.Translations:
+        """The texts in other languages."""
+        return in_languages.read(self.translations)
+
+    @property
+    def digests(self) -> Readings:
+        """The digests of the texts for which votes count."""
+        return read(self.readings)
+
+    @property
+    def digest(self) -> str:
+        """The digest of all current texts, for buttons and the audit log. Empty until the poll opens."""
+        return next(iter(self.digests.shown), "")
+
+
+class _Position(FunctionElement[int]):
+    """The position of one string in another. LIKE is no substitute, because it ignores case on SQLite."""
+
+    type = sa.Integer()
+    inherit_cache = True
+
+
+@compiles(_Position)
+def _compile_position(element: _Position, compiler: SQLCompiler, **options: Any) -> str:
+    name = "strpos" if compiler.dialect.name == "postgresql" else "instr"
+    return f"{name}({compiler.process(element.clauses, **options)})"
+
+
+def lists(stored: str | sa.ColumnElement[str], digest: sa.ColumnElement[str]) -> sa.ColumnElement[bool]:
+    """Build the SQL equivalent of `Readings.counts`."""
+    return _Position(stored, digest) > 0

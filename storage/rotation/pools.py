@@ -1,0 +1,144 @@
+"""Who is eligible for a rotation, who has opted out, and the temporary roles that come with a turn."""
+
+from datetime import datetime
+from typing import NamedTuple
+
+import sqlalchemy as sa
+from sqlmodel import Field, col
+
+from bot.i18n import Text
+from bot.models.members import NEW_FOR, Role
+from storage.account.notifications import IS_UNREACHABLE
+from storage.db.base import Model, moment, personal, table
+from storage.db.session import Session
+from storage.db.upsert import upsert
+from storage.groups.tables import ACCOUNT, PRESENT, SEAT, SITTING, STAKEHOLDER, SeatRow, is_new
+from storage.members.memberships import ABSENCE
+from storage.rotation.rotations import Rota, numbers
+
+
+class StandingRow(Model, table=True):
+    """Whether a participant has opted out of a rotation, and since when. Anyone without a row takes part."""
+
+    __tablename__ = "rota_standing"
+
+    rota_id: int = Field(foreign_key="rota.id", primary_key=True)
+    participant: int = personal(Text("rotations that you stayed out of"), kept=True, primary_key=True)
+    out: bool
+    since: datetime = moment()
+
+
+class Participant(NamedTuple):
+    """The holder of a turn, with the id of their stakeholder group (0 for none) and their region."""
+
+    number: int
+    stakeholder: int
+    region: str = ""
+
+
+class Member(NamedTuple):
+    """A member who is eligible for a rotation, `since` they joined the group or opted back in."""
+
+    number: int
+    name: str
+    stakeholder: int
+    region: str
+    since: datetime
+    out: bool = False
+    is_reachable: bool = True
+    """False if they have neither a chat account nor email notifications, and would not learn of a turn."""
+    away: tuple[tuple[datetime, datetime], ...] = ()
+    """The start and end of each absence."""
+
+    @property
+    def held(self) -> Participant:
+        """The member as the holder of a turn."""
+        return Participant(self.number, self.stakeholder, self.region)
+
+    def away_until(self, at: datetime) -> datetime | None:
+        """Return the end of the absence that covers a given time, or None."""
+        return next((until for since, until in self.away if since <= at < until), None)
+
+
+STANDING = table(StandingRow)
+
+
+def members(session: Session, rota: Rota, at: datetime, only: int | None = None) -> dict[int, Member]:
+    """Return everyone who is eligible for a rotation, including those who opted out, by participant number.
+
+    Voting members with an account are eligible once they are no longer new. If the group has stakeholder groups,
+    they must belong to one. In a rotation among named people, stakeholder groups and regions are ignored, and the
+    named people may be new.
+
+    Args:
+        session: The session.
+        rota: The rotation, which need not be stored yet.
+        at: The current time. Absences that have ended by then are left out.
+        only: A participant number. If it is given, nobody else is read.
+    """
+    named = numbers(rota.people)
+    seats = [SEAT.c.group_id == rota.group_id]
+    if only is not None:
+        seats.append(SEAT.c.number == only)
+    standing = (STANDING.c.rota_id == rota.id) & (STANDING.c.participant == SEAT.c.number)
+    query = (
+        sa.select(
+            SEAT.c.number,
+            SEAT.c.name,
+            sa.func.coalesce(SEAT.c.stakeholder_id, 0),
+            SEAT.c.region,
+            sa.case((STANDING.c.since > SEAT.c.since, STANDING.c.since), else_=SEAT.c.since),
+            sa.func.coalesce(STANDING.c.out, sa.false()),
+            sa.case((IS_UNREACHABLE, sa.false()), else_=sa.true()),  # Only CASE skips needless subqueries.
+        )
+        .outerjoin_from(SEAT, STANDING, standing)
+        .where(*seats, PRESENT, SEAT.c.votes, SEAT.c.role != Role.OBSERVER.value)
+        .where(sa.exists().where(ACCOUNT.c.person_id == SEAT.c.person_id))
+        .order_by(SEAT.c.number)
+    )
+    is_established = ~is_new(at - NEW_FOR)  # A turn can come with the permissions of a facilitator.
+    if named:
+        query = query.where(is_established | (SEAT.c.number.in_(named) & ~is_new(at)))
+    else:
+        stakeholder = STAKEHOLDER.alias()
+        has_stakeholders = sa.exists().where(stakeholder.c.group_id == rota.group_id, ~stakeholder.c.closed)
+        query = query.where(is_established, SEAT.c.stakeholder_id.is_not(None) | ~has_stakeholders)
+    found = {row.number: Member(*row) for row in session.exec(query).all()}
+    if named:
+        found = {number: each._replace(stakeholder=0, region="") for number, each in found.items()}
+
+    absences = (
+        sa.select(SEAT.c.number, ABSENCE.c.since, ABSENCE.c.until)
+        .join_from(ABSENCE, SEAT, SEAT.c.id == ABSENCE.c.seat_id)
+        .where(*seats, SITTING, ABSENCE.c.until > at)
+        .order_by(ABSENCE.c.since)
+    )
+    for number, since, until in session.exec(absences).all():
+        if number in found:
+            found[number] = found[number]._replace(away=(*found[number].away, (since, until)))
+    return found
+
+
+def member(session: Session, rota: Rota, at: datetime, number: int) -> Member | None:
+    """Return one participant as `members` would, or None if they are not eligible."""
+    return members(session, rota, at, number).get(number)
+
+
+def stand(session: Session, rota_id: int, participant: int, at: datetime, *, out: bool) -> None:
+    """Opt a participant out of a rotation, or back in, starting at `at`."""
+    session.exec(
+        upsert(session, StandingRow),
+        params={"rota_id": rota_id, "participant": participant, "out": out, "since": at},
+    )
+
+
+def give_back(session: Session, group_id: int) -> None:
+    """Remove all temporary roles in a group."""
+    lent = col(SeatRow.group_id) == group_id, col(SeatRow.lent_role).is_not(None)
+    session.exec(sa.update(SeatRow).where(*lent).values(lent_role=None, lent_until=None))
+
+
+def lend(session: Session, group_id: int, participant: int, lent_role: Role, lent_until: datetime) -> None:
+    """Give a current member a temporary role until a given time."""
+    seat = col(SeatRow.group_id) == group_id, col(SeatRow.number) == participant, SITTING
+    session.exec(sa.update(SeatRow).where(*seat).values(lent_role=lent_role, lent_until=lent_until))

@@ -1,0 +1,328 @@
+"""The turns of rotations, which are stored ahead of their dates, and their past and present holders.
+
+A former holder keeps a row that says why they lost the turn. Only assignments that nobody was told of are deleted.
+"""
+
+from datetime import datetime
+from enum import StrEnum
+from typing import Any, Final
+
+import sqlalchemy as sa
+from sqlmodel import Field, col
+
+from bot.i18n import Text
+from storage.db.base import KeptText, Model, ReadModel, enum, moment, personal, table
+from storage.db.session import Session
+from storage.groups.tables import (
+    GROUP,
+    SEAT,
+    STAKEHOLDER,
+    in_own_groups,
+    is_in_own_group,
+    is_present,
+)
+from storage.members.memberships import named, seat_of
+from storage.rotation.pools import Participant
+from storage.rotation.rotations import ROTA
+
+
+class State(StrEnum):
+    """The status of a turn."""
+
+    PLANNED = "planned"
+    """Who has it may still change with the order."""
+    GIVEN = "given"
+    """They were asked, and keep it unless somebody does something."""
+    RUNNING = "running"
+    OVER = "over"
+    SKIPPED = "skipped"
+    """Nobody had it when it came, or a coordinator left it out."""
+    CANCELLED = "cancelled"
+    """The rotation ended before it began."""
+
+
+class HolderState(StrEnum):
+    """The status of an assignment. The first three hold the turn; the others held it or were its backup."""
+
+    ASKED = "asked"
+    CONFIRMED = "confirmed"
+    AWAY = "away"
+    """They have a turn that runs, and are away: the backup can take it."""
+    DECLINED = "declined"
+    REFUSED = "refused"
+    """They were only the backup, and said no."""
+    SWAPPED = "swapped"
+    TAKEN = "taken"
+    """They did not answer, and the backup took it."""
+    OVERRIDDEN = "overridden"
+    """A coordinator chose somebody else."""
+    GONE = "gone"
+    """They are away, or do not take part any more."""
+
+
+_HOLDS: Final = (HolderState.ASKED, HolderState.CONFIRMED, HolderState.AWAY)
+
+
+class TurnBase(Model):
+    """The columns of a turn.
+
+    `deputy` is the participant number of the backup, or 0. `sequence` is the revision number for calendars. While a
+    swap is pending, `swap_by` has asked `swap_with` to take the turn, in return for the turn `swap_for` if there is
+    one. Otherwise both are 0.
+    """
+
+    id: int = Field(default=None, primary_key=True)
+    key: KeptText = Field(unique=True)
+    group_id: int = Field(foreign_key="group.id")
+    rota_id: int = Field(foreign_key="rota.id")
+    number: int
+    starts_at: datetime = moment()
+    ends_at: datetime = moment()
+    state: State = enum(State, default=State.PLANNED)
+    deputy: int = personal(Text("turns for which you are the backup, and swaps"), kept=True, default=0)
+    sequence: int = 0
+    changed_at: datetime = moment()
+    swap_by: int = personal(kept=True, default=0)
+    swap_with: int = personal(kept=True, default=0)
+    swap_for: int | None = Field(default=None, foreign_key="turn.id", index=True)
+
+
+class TurnRow(TurnBase, table=True):
+    """A turn of a rotation. Use `to_change` to modify one."""
+
+    __tablename__ = "turn"
+    __table_args__ = (
+        sa.UniqueConstraint("group_id", "number"),
+        sa.UniqueConstraint("rota_id", "starts_at"),
+        sa.Index("ix_turn_group_end", "group_id", "ends_at"),
+        sa.Index("ix_turn_group_state", "group_id", "state"),
+    )
+
+
+class HolderBase(Model):
+    """The columns of an assignment. `stakeholder_id` (0 for none) and `region` are as they were at the time."""
+
+    id: int = Field(default=None, primary_key=True)
+    turn_id: int = Field(foreign_key="turn.id", index=True)
+    participant: int = personal(Text("turns"), kept=True)
+    stakeholder_id: int
+    region: str = personal()
+    state: HolderState = enum(HolderState)
+    since: datetime = moment()
+
+
+class HolderRow(HolderBase, table=True):
+    """The assignment of a participant to a turn, past or present."""
+
+    __tablename__ = "turn_holder"
+
+
+class Holder(HolderBase, ReadModel):
+    """An assignment with the participant's latest name, which is empty once erased."""
+
+    name: str
+    stakeholder: str
+
+    @property
+    def has_it(self) -> bool:
+        """Whether they hold the turn now."""
+        return self.state in _HOLDS
+
+
+class Turn(TurnBase, ReadModel):
+    """A turn with its rotation and group. `people` are its past and present holders, in order of assignment."""
+
+    role: str
+    rota_key: str
+    group: str
+    zone: str
+    backup: str
+    people: list[Holder] = Field(default_factory=list)
+
+    @property
+    def short(self) -> str:
+        """The id that people type."""
+        return f"T-{self.number}"
+
+    @property
+    def is_ahead(self) -> bool:
+        """Whether it has not begun."""
+        return self.state in (State.PLANNED, State.GIVEN)
+
+    @property
+    def holders(self) -> list[Holder]:
+        """The present holders."""
+        return [each for each in self.people if each.has_it]
+
+    @property
+    def former(self) -> Holder | None:
+        """The holder who lost it most recently, or None."""
+        gone = (each for each in self.people if not each.has_it and each.state != HolderState.REFUSED)
+        return max(gone, key=lambda each: each.since, default=None)
+
+    def place(self, participant: int) -> Holder | None:
+        """Return a participant's latest assignment to this turn, or None."""
+        return next((each for each in reversed(self.people) if each.participant == participant), None)
+
+    def holder(self, participant: int) -> Holder | None:
+        """Return a participant's assignment if they hold the turn now, or None."""
+        place = self.place(participant)
+        return place if place and place.has_it else None
+
+
+TURN, HOLDER = table(TurnRow), table(HolderRow)
+_TURNS = (
+    sa.select(
+        TURN,
+        ROTA.c.role,
+        ROTA.c.key.label("rota_key"),
+        GROUP.c.name.label("group"),
+        GROUP.c.zone,
+        named(TURN.c.group_id, TURN.c.deputy).label("backup"),
+    )
+    # The group id in both joins lets PostgreSQL use an index on each table, whether it is given a group or a rotation.
+    .join_from(TURN, ROTA, (ROTA.c.id == TURN.c.rota_id) & (ROTA.c.group_id == TURN.c.group_id))
+    .join(GROUP, GROUP.c.id == ROTA.c.group_id)
+    .order_by(TURN.c.starts_at, TURN.c.id)
+)
+_HOLDERS = (
+    sa.select(
+        HOLDER,
+        sa.func.coalesce(SEAT.c.name, "").label("name"),
+        sa.func.coalesce(STAKEHOLDER.c.name, "").label("stakeholder"),
+    )
+    .join_from(HOLDER, TURN, TURN.c.id == HOLDER.c.turn_id)
+    .outerjoin(SEAT, SEAT.c.id == seat_of(TURN.c.group_id, HOLDER.c.participant))
+    .outerjoin(STAKEHOLDER, STAKEHOLDER.c.id == HOLDER.c.stakeholder_id)
+    .order_by(HOLDER.c.id)
+)
+
+
+_Queries = tuple[sa.Select[*tuple[Any, ...]], sa.Select[*tuple[Any, ...]]]
+
+
+def _select_turns(*conditions: sa.ColumnElement[bool]) -> _Queries:
+    """Build the queries for the turns that meet the conditions, and for their holders."""
+    return _TURNS.where(*conditions), _HOLDERS.where(*conditions)
+
+
+def _list_turns(session: Session, queries: _Queries, **params: object) -> list[Turn]:
+    """List the selected turns, earliest first, each with its holders."""
+    turn_query, holder_query = queries
+    turns = {row.id: Turn.model_validate(row) for row in session.exec(turn_query, params=params).all()}
+    for row in session.exec(holder_query, params=params).all() if turns else ():
+        turns[row.turn_id].people.append(Holder.model_validate(row))
+    return list(turns.values())
+
+
+def of_rota(session: Session, rota_id: int) -> list[Turn]:
+    """List all turns of a rotation, earliest first."""
+    return _list_turns(session, _select_turns(TURN.c.rota_id == rota_id))
+
+
+_ENDING_AFTER = _select_turns(
+    TURN.c.group_id == sa.bindparam("group_id"), TURN.c.ends_at > sa.bindparam("at")
+)
+
+
+def ending_after(session: Session, group_id: int, at: datetime) -> list[Turn]:
+    """List a group's turns that end after a given time, including cancelled ones."""
+    return _list_turns(session, _ENDING_AFTER, group_id=group_id, at=at)
+
+
+_IN_STATE = _select_turns(TURN.c.group_id == sa.bindparam("group_id"), TURN.c.state == sa.bindparam("state"))
+
+
+def in_state(session: Session, group_id: int, state: str) -> list[Turn]:
+    """List a group's turns that have this status."""
+    return _list_turns(session, _IN_STATE, group_id=group_id, state=state)
+
+
+_OWN_SEAT = SEAT.alias()
+_AROUND = _select_turns(
+    is_in_own_group(TURN, sa.bindparam("person_id")),
+    TURN.c.ends_at > sa.bindparam("at"),
+    sa.exists().where(
+        _OWN_SEAT.c.group_id == TURN.c.group_id,
+        _OWN_SEAT.c.person_id == sa.bindparam("person_id"),
+        is_present(_OWN_SEAT),
+    ),
+    TURN.c.state.in_([State.GIVEN, State.RUNNING]) | (TURN.c.swap_with != 0),
+)
+
+
+def around(session: Session, person_id: int, at: datetime) -> list[Turn]:
+    """List the turns in a person's groups that end after `at` and are assigned, running or offered for a swap."""
+    return _list_turns(session, _AROUND, person_id=person_id, at=at)
+
+
+def by_id(session: Session, turn_id: int) -> Turn:
+    """Return the turn with this id, which must exist."""
+    (turn,) = _list_turns(session, _select_turns(TURN.c.id == turn_id))
+    return turn
+
+
+def by_key(session: Session, key: str) -> Turn | None:
+    """Return the turn with this key in any group, or None."""
+    return next(iter(_list_turns(session, _select_turns(TURN.c.key == key))), None)
+
+
+def by_number(session: Session, group_id: int, number: int) -> Turn | None:
+    """Return the group's turn with this number, or None."""
+    queries = _select_turns(TURN.c.group_id == group_id, TURN.c.number == number)
+    return next(iter(_list_turns(session, queries)), None)
+
+
+def in_states(*states: State) -> sa.Select[Any]:
+    """Build the query for `Overview.sought` that finds turns with one of these statuses."""
+    return in_own_groups(TURN, TURN.c.state.in_(states))
+
+
+# Changes
+
+
+def to_change(session: Session, turn_id: int, at: datetime) -> TurnRow:
+    """Return a turn's row, marked as changed for calendars. A `Turn` that was read earlier stays as it was."""
+    row = session.get_one(TurnRow, turn_id)
+    row.changed_at = at
+    row.sequence += 1
+    return row
+
+
+def hold(session: Session, turn: Turn, participant: Participant, state: HolderState, since: datetime) -> None:
+    """Assign a participant to a turn, or record that they refused it as its backup."""
+    session.add(
+        HolderRow(
+            turn_id=turn.id,
+            participant=participant.number,
+            stakeholder_id=participant.stakeholder,
+            region=participant.region,
+            state=state,
+            since=since,
+        )
+    )
+    to_change(session, turn.id, since)
+
+
+def stand(session: Session, holder_id: int, state: HolderState, since: datetime) -> None:
+    """Set the status of an assignment."""
+    row = session.get_one(HolderRow, holder_id)
+    row.state, row.since = state, since
+
+
+def let_go(session: Session, holder: Holder, state: HolderState, at: datetime) -> None:
+    """Take a turn from its holder, and cancel the swap requests that involve it."""
+    stand(session, holder.id, state, at)
+    no_swap(session, holder.turn_id)
+    to_change(session, holder.turn_id, at)
+
+
+def unplan(session: Session, turn_id: int) -> None:
+    """Delete all assignments of a turn."""
+    session.exec(sa.delete(HolderRow).where(col(HolderRow.turn_id) == turn_id))
+
+
+def no_swap(session: Session, turn_id: int) -> None:
+    """Cancel the swap requests that offer this turn or ask for it in return."""
+    involved = (col(TurnRow.id) == turn_id) | (col(TurnRow.swap_for) == turn_id)
+    session.exec(sa.update(TurnRow).where(involved).values(swap_by=0, swap_with=0, swap_for=None))

@@ -1,0 +1,44 @@
+"""Platforms say in each answer what time it is, and the clock believes them where it was wrong."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+from typing import Any
+
+import pytest
+
+from adapters.discord.platform import DiscordPlatform
+from adapters.slack.platform import SlackPlatform
+from bot.engine.platform import Platform
+from bot.settings import Settings
+from bot.system import SystemClock
+from storage.session import Session
+from tests.adapters.discord.fake_server import Discord
+from tests.adapters.discord.test_payload import SPECS
+from tests.adapters.slack.fake_server import BOT_TOKEN, Loopback
+from tests.bot.test_clock import Machine
+
+
+@pytest.mark.parametrize("name", ["slack", "discord"])
+async def test_the_clock_hears_what_time_it_is_there(name: str) -> None:
+    machine, discord, slack = Machine(), Discord(), Loopback()
+    wrong = machine.clock.now()
+    await discord.start()
+    await slack.start()
+    given: dict[str, Any] = {
+        "DISCORD_TOKEN": discord.token,
+        "SLACK_BOT_TOKEN": BOT_TOKEN,
+        "CONVENOR_DISCORD_API_URL": discord.base,
+        "CONVENOR_SLACK_API_URL": f"{slack.address}/api",
+    }
+    settings = Settings(**given)
+    platforms: dict[str, Platform[Session]] = {
+        "slack": SlackPlatform(settings, SPECS, machine.clock),
+        "discord": DiscordPlatform(settings, SPECS, machine.clock),
+    }
+    await platforms[name].check(())
+    present = SystemClock().now()
+    assert abs(present - wrong) > timedelta(days=1)
+    assert abs(present - machine.clock.now()) < timedelta(minutes=1)
+    await slack.stop()
+    await discord.stop()

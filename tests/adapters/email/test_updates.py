@@ -1,0 +1,259 @@
+"""Results, minutes and the week come by e-mail to people without a chat."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from dataclasses import dataclass, field
+from datetime import UTC, datetime, timedelta
+from email.message import EmailMessage
+from email.utils import parsedate_to_datetime
+
+import pytest
+
+from adapters.console.users import MAIN
+from bot.addresses import AccountRef, ChannelRef
+from bot.framework.payloads import pack
+from bot.models.audit_export import read_fingerprint
+from bot.models.interactions import Door, PlatformFacts, Reply, Request
+from bot.system import new_key
+from tests.adapters.web.test_personal_links import MAIL, asked, with_amina
+from tests.support.browser import Browser, faults
+from tests.support.harness import text_of as said
+from tests.support.site import Site, Visitor, link_in, text_of
+
+OTHERS = ("Ben", "Chloe", "Diego", "Efua", "Hana")
+GROUP = "Coastal Data WG"
+
+
+def day(number: int, hour: int, minute: int = 0) -> datetime:
+    """In December 2026, whose 7th is a Monday."""
+    return datetime(2026, 12, number, hour, minute, tzinfo=UTC)
+
+
+def sent_at(mail: EmailMessage) -> datetime:
+    return parsedate_to_datetime(str(mail["Date"]))
+
+
+def html_of(mail: EmailMessage) -> str:
+    body = mail.get_body(("html",))
+    assert body is not None
+    return str(body.get_content())
+
+
+@dataclass
+class Six:
+    """A group without a chat. Ana coordinates it. Everybody has one browser, and keeps all e-mails."""
+
+    site: Site
+    mails: dict[str, list[EmailMessage]] = field(default_factory=dict)
+    browsers: dict[str, Visitor] = field(default_factory=dict)
+
+    async def begins(self) -> None:
+        people = "\n".join(f"{name}, {name.lower()}@coast.example" for name in OTHERS)
+        given = {"name": GROUP, "rules": "majority", "zone": "UTC", "people": people, "send": "yes"}
+        await self.ana("group create", **given, ask="Shall we begin?")
+        await self.until(day(1, 12))
+        await self.vote("P-1", "Shall we begin?")
+        await self.ana("poll close", poll="P-1")
+
+    async def ana(self, path: str, /, **given: str) -> str:
+        """Sends a form."""
+        who, known = AccountRef("web", "", "ana"), PlatformFacts("Ana", "ana@coast.example")
+        where = (
+            ChannelRef.private(who) if path == "group create" else ChannelRef("web", "", "coastal-data-wg")
+        )
+        answer = await self.site.world.sends(
+            Request(new_key(), who, where, Door.FORM, path=path, given=given, known=known)
+        )
+        assert isinstance(answer, Reply), answer
+        assert answer.accepted, said(answer)
+        return said(answer)
+
+    async def until(self, moment: datetime) -> None:
+        await self.site.world.passes_until(moment)
+        for mail in self.site.letters.take():
+            self.mails.setdefault(str(mail["To"]).partition("@")[0].title(), []).append(mail)
+
+    async def vote(self, poll: str, question: str, names: tuple[str, ...] = OTHERS) -> None:
+        for name in names:
+            browser = self.browsers.setdefault(name, self.site.visitor())
+            mail = next(each for each in reversed(self.mails[name]) if question in text_of(each))
+            assert "You voted yes" in (await browser.presses("Yes", await browser.reads(link_in(mail)))).said
+        await self.ana("poll vote", poll=poll, choice="yes")
+
+    def about(self, name: str, words: str) -> EmailMessage:
+        """The first e-mail that says so."""
+        return next(each for each in self.mails[name] if words in f"{each['Subject']}\n{text_of(each)}")
+
+
+@pytest.mark.slow
+async def test_six_people_live_two_weeks_without_a_chat(site: Site) -> None:
+    six, monthly, report = (
+        Six(site),
+        "Publish the sensor data each month?",
+        "Adopt the report on tide gauges?",
+    )
+    await six.begins()
+    await six.until(day(7, 8))
+    await six.ana("poll open", question=monthly, closes="2026-12-11 18:00")
+    await six.until(day(7, 12))
+    await six.vote("P-2", monthly, OTHERS[:-1])
+    await six.until(day(11, 12))
+    await six.ana("meeting open", when="2026-12-15 14:00")
+    await six.until(day(14, 8))
+    await six.ana("poll open", question=report, closes="2026-12-18 18:00")
+    await six.until(day(14, 12))
+    await six.vote("P-3", report)
+    await six.until(day(15, 14, 5))
+    await six.ana("meeting note", meeting="M-1", text="The harbours want one contact.")
+    await six.ana("action add", text="Write to the small harbours", due="2026-12-28")
+    ended = await six.ana("meeting take", meeting="M-1", topic="end")
+    assert "The meeting is over. Members get the minutes by e-mail." in ended
+    await six.until(day(17, 15))
+    await six.ana("poll close", poll="P-3")
+    await six.until(day(21, 12))
+
+    happened = {
+        f"Passed: {monthly}": day(11, 18),
+        "Minutes: ": day(15, 14, 5),
+        f"Passed: {report}": day(17, 15),
+    }
+    for name in ("Ana", *OTHERS):
+        mails = [each for each in six.mails[name] if day(7, 0) <= sent_at(each) < day(21, 0)]
+        for words, at in happened.items():
+            told, *again = [each for each in mails if words in each["Subject"]] or [mails[0]]
+            assert words in told["Subject"], (name, words, [each["Subject"] for each in mails])
+            assert not again
+            assert timedelta(0) <= sent_at(told) - at < timedelta(days=1), (name, words)
+        # A coordinator's digest is a message of its own.
+        daily = [each for each in mails if not text_of(each).startswith("Your week in")]
+        assert len(mails) - len(daily) == (2 if name == "Ana" else 0)
+        assert max(Counter(sent_at(each).date() for each in daily).values()) == 1
+        assert max(Counter(sent_at(each).isocalendar().week for each in daily).values()) <= 3, name
+        for mail in mails:
+            assert mail["From"] == f"{GROUP} <bot@example.org>"
+            assert read_fingerprint(mail["Convenor-Record"])
+            assert name == "Ana" or not re.search("[0-9a-f]{64}", text_of(mail))
+            assert 'href="/' not in html_of(mail)
+    assert "New action: Write to the small harbours." in text_of(six.about("Ben", "Minutes: "))
+
+    week = six.mails["Ben"][-1]
+    assert week["Subject"] == "This week: 1 decided and minutes of Tue 15 Dec"
+    titles = dict(re.findall(r"^(.*)\n(http\S+)$", text_of(week), re.MULTILINE))
+    assert f'<a href="{titles[report]}">{report}</a>' in html_of(week)
+    stranger = site.visitor()
+    assert "Passed" in (await stranger.reads(titles[report])).said, (
+        "the group is private: the link is his own"
+    )
+    await stranger.presses("Add minority view", await stranger.reads(titles[report]))
+    assert (await stranger.reads("/inbox")).status == 403, "a title signs nobody in"
+    assert GROUP in (await stranger.reads(titles[f"Open {GROUP}:"])).said
+
+
+async def test_the_result_of_a_public_group_can_be_forwarded(site: Site) -> None:
+    amina = await with_amina(site)
+    ana = site.world.person("ana")
+    await amina.presses("Yes", await amina.reads(await asked(site)))
+    await ana.says("/vote P-1 yes")
+    await ana.says("/poll close P-1")
+    assert (await ana.says('/action add "Book the room" due:"21 december" poll:P-1')).ok
+    site.letters.take()
+    await site.world.passes(days=1)  # She had her e-mail of today. Tomorrow is a Saturday.
+    (mail,) = site.letters.take()
+    assert (mail["Subject"], sent_at(mail)) == ("Passed: Shall we meet on Monday?", day(5, 9))
+    text = text_of(mail)
+    assert "What follows: Book the room. ana, by Mon 21 Dec" in text
+    assert "You can forward this e-mail" in text
+    assert "You voted" not in text
+    public, stop = re.findall(r"http\S+", text)
+    assert public == f"{site.url}/harmattan/D-1"
+    assert set(re.findall(r'href="([^"]+)"', html_of(mail))) == {public, stop}
+
+    stranger = site.visitor()
+    assert "Shall we meet on Monday?" in (await stranger.reads(public)).said
+    page = await stranger.reads(stop)
+    action, sent = page.sends("Stop them")
+    assert (await stranger.sends(action, {**sent, "press": pack("me", ())})).status == 403
+    assert "No e-mails" in (await stranger.presses("Stop them", page)).said
+    assert (await stranger.reads("/inbox")).status == 403, "it signs nobody in"
+    (confirmed,) = site.letters.take()
+    assert "If that was not you" in text_of(confirmed)
+    await ana.says('/poll open "Tea?" closes:"in 3 days"')
+    await site.world.passes(days=5)
+    assert not site.letters.take()
+
+
+async def test_results_of_two_groups_share_an_e_mail_from_convenor(site: Site) -> None:
+    await with_amina(site)
+    ana, ben = site.world.people("ana", "ben")
+    await ben.says('/group create "Sahel"', "sahel")
+    await ben.says("/join government", "sahel")
+    for who, channel, question in ((ana, MAIN, "Tea?"), (ben, "sahel", "Coffee?")):
+        assert (await who.says(f'/poll open "{question}" closes:"10 december 03:00"', channel)).ok
+    await ben.says(f"/member import Amina <{MAIL}>", "sahel")
+    await ben.presses("Send invitations")
+    await site.world.passes(minutes=1)
+    amina = site.visitor()
+    await amina.presses("Yes", await amina.reads(link_in(site.letters.take()[0])))
+    await site.world.passes_until(day(10, 2))
+    site.letters.take()
+    await site.world.passes(days=3)
+    (mail,) = site.letters.take()
+    assert sent_at(mail) == day(10, 9), "nobody is woken"
+    assert mail["From"] == "Convenor <bot@example.org>"
+    assert f"Harmattan: Tea?\n{site.url}/harmattan/P-1\n" in text_of(mail)
+    assert f"Sahel: Coffee?\n{site.url}/in/" in text_of(mail)
+    assert "can forward" not in text_of(mail)
+    assert [each.partition(" ")[2] for each in mail.get_all("Convenor-Record", ())] == [
+        "(Harmattan)",
+        "(Sahel)",
+    ]
+
+
+async def test_who_chose_one_e_mail_a_week_reads_each_result_there_once(site: Site) -> None:
+    amina = await with_amina(site)
+    ana = site.world.person("ana")
+    await ana.says('/poll open "Tea?" closes:"9 december 12:00"')
+    await site.world.passes(days=1)
+    (mail,) = site.letters.take()
+    await amina.presses("One a week", await amina.reads(str(mail["List-Unsubscribe"]).strip("<>")))
+    await site.world.passes_until(day(9, 11))
+    site.letters.take()
+    await site.world.passes_until(day(22, 0))
+    (week,) = site.letters.take()
+    assert (sent_at(week), week["Subject"]) == (day(14, 9), "This week: 1 not decided")
+    assert text_of(week).count("Tea?") == 1
+
+
+async def test_no_minutes_are_sent_of_a_meeting_that_goes_on(site: Site) -> None:
+    await with_amina(site)
+    ana = site.world.person("ana")
+    await ana.says('/meet "8 december 14:00"')
+    await site.world.passes_until(day(8, 14, 5))
+    site.letters.take()
+    assert "The minutes are in the channel." in (await ana.says("/meeting take end")).text
+    await site.world.passes(minutes=1)
+    assert (await ana.presses("Undo")).ok
+    await site.world.passes(minutes=20)
+    assert not site.letters.take()
+    await site.world.passes(hours=5)
+    assert [each["Subject"] for each in site.letters.take()] == ["Minutes: Harmattan met Tue 8 Dec"]
+
+
+async def test_a_result_to_forward_tells_nobody_s_vote(site: Site, browser: Browser) -> None:
+    amina = await with_amina(site)
+    ana, ben = site.world.people("ana", "ben")
+    await ben.says("/join government")
+    await amina.presses("No", await amina.reads(await asked(site, "Tea?", "group_threshold:majority")))
+    for who in (ana, ben):
+        await who.says("/vote P-1 yes")
+    await ana.says("/poll close P-1")
+    assert "civil society" in (await ana.says("/poll show P-1")).text
+    await site.world.passes(days=1)
+    mail = site.letters.take()[-1]
+    assert mail["Subject"] == "Did not pass: Tea?"
+    assert "civil society" not in text_of(mail), "she is alone there"
+    async with browser.page(width=320) as page:
+        await page.set_content(html_of(mail))
+        assert not await faults(page)

@@ -1,0 +1,89 @@
+"""Slack's side of the bot in the process of the test, with an engine and a database behind it."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
+from dataclasses import dataclass
+from typing import Any
+
+from adapters.slack.directory import Names
+from adapters.slack.dispatch import Reception
+from adapters.slack.gateway import SlackGateway
+from adapters.slack.http_mode import Http
+from adapters.slack.listeners import Listeners
+from adapters.slack.member_events import SlackPlace
+from adapters.slack.rate_limit import Pace
+from adapters.slack.responses import Answers
+from adapters.slack.user_groups import UserGroups
+from adapters.slack.workspaces import Workspaces
+from bot.app.bootstrap import App, build
+from bot.engine.platform import HttpRequest, HttpResponse
+from bot.framework.commands import Shortcut
+from bot.i18n import Text
+from bot.system import SystemClock, VirtualClock
+from tests.adapters.slack.fake_server import BOT_TOKEN, PATIENCE, Loopback
+from tests.adapters.slack.users import SECRET, body_of, signed
+from tests.support.harness import START
+
+SHORTCUT = Shortcut(name=Text("Ask about it"), about=Text("Ask"), message="question")
+
+
+@dataclass(slots=True)
+class Rig:
+    """Slack's side of the bot in this process, with a shortcut on messages. It has more patience than Slack: what
+    takes longer is tested with the patience that it needs."""
+
+    slack: Loopback
+    app: App
+    workspaces: Workspaces
+    answers: Answers
+    listening: Listeners
+    http: Http
+
+    async def posts(self) -> None:
+        """Everything that is due."""
+        await self.app.scheduler.run_pending()
+
+    async def deliver(self, kind: str, payload: dict[str, Any]) -> dict[str, Any]:
+        sent = await self.sends(kind, payload)
+        assert sent.status == 200, sent
+        return dict(json.loads(sent.body)) if sent.body.startswith(b"{") else {}
+
+    async def sends(self, kind: str, payload: dict[str, Any]) -> HttpResponse:
+        body, content_type = body_of(kind, payload)
+        headers = {name.lower(): value for name, value in signed(body).items()}
+        return await self.http.serve(
+            HttpRequest("POST", "/", {}, {**headers, "content-type": content_type}, body)
+        )
+
+
+@asynccontextmanager
+async def rigged(slack: Loopback, database_url: str) -> AsyncIterator[Rig]:
+    workspaces = Workspaces(f"{slack.address}/api", BOT_TOKEN)
+    await workspaces.open()
+    # On the same day for every test: "friday" is not the same on a Friday.
+    app = build(database_url, {"slack": SlackGateway(workspaces, Pace(0.0))}, clock=VirtualClock(START))
+    async with beside(slack, workspaces, app) as rig:
+        yield rig
+    await app.close()
+    await workspaces.close()
+
+
+@asynccontextmanager
+async def beside(slack: Loopback, workspaces: Workspaces, app: App) -> AsyncIterator[Rig]:
+    """People in this Slack reach a bot that may be on other platforms, too."""
+    answers = Answers(workspaces, PATIENCE)
+    names = Names(workspaces)
+    reception = Reception(app.engine, names, answers, UserGroups(workspaces, names))
+    listening = Listeners(
+        workspaces,
+        reception,
+        answers,
+        {"poll open": SHORTCUT},
+        None,
+        SlackPlace(app.engine, names, workspaces),
+    )
+    yield Rig(slack, app, workspaces, answers, listening, Http(SECRET, SystemClock(), listening.app))
+    await listening.close()

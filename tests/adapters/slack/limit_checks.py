@@ -1,0 +1,166 @@
+"""Whether a view fits Slack, by its documented limits: quick enough for every view of every story."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from functools import lru_cache
+from typing import Any
+
+from slack_sdk.models.blocks import DataVisualizationBlock, TableBlock
+
+from adapters.common.pagination import MOST_PAGES
+from adapters.slack.modals import Origin, form_view
+from adapters.slack.pagination import posted
+from adapters.slack.rendering import Rendered, render, text_of
+from bot.blocks import Block
+from bot.models.interactions import Form, Reader, View
+
+STORY_LANGUAGES = ("en", "fr")
+"""In which each message of each story is looked at. Others are in the month of tests/integration/test_french.py: so a
+language costs seconds."""
+BLOCKS, VIEW_BLOCKS = 50, 100
+_BARE = re.compile(
+    r"(?<![\w/.:~<-])/(group|member|poll|objection|decision|rota|action|reminder|digest|record|charter|me|help|privacy"
+    r"|language|zone|call|manage|undo|vote|object|outcome|meet|meeting|remind|away|join|inbox)\b(?!/)"
+)
+TEXTS = {"plain_text": 3000, "mrkdwn": 3000}
+
+
+def check_slack(
+    blocks: tuple[Block, ...], reader: Reader, languages: Sequence[str] = STORY_LANGUAGES
+) -> None:
+    for language in languages:
+        _check(blocks, Reader(language, reader.zone))
+
+
+@lru_cache(maxsize=4096)
+def _check(blocks: tuple[Block, ...], reader: Reader) -> None:
+    check_rendered(render(blocks, reader))
+    pages = posted(View(blocks, reader, ""), MOST_PAGES)
+    if len(pages) > 1:
+        for page in (*pages, *posted(View(blocks, reader, "", card=True), MOST_PAGES)):
+            check_rendered(page)
+
+
+def check_rendered(rendered: Rendered) -> None:
+    assert 0 < len(rendered.text) <= 4000
+    check_commands(rendered.text, *texts(rendered.blocks))
+    assert 0 < len(rendered.blocks) <= BLOCKS
+    assert sum(len(text) for text in texts(rendered.blocks)) <= 13_000
+    assert sum(block["type"] == "table" for block in rendered.blocks) <= 1
+    rows = [block["elements"] for block in rendered.blocks if block["type"] == "actions"]
+    ids = [each["action_id"] for row in rows for each in row]
+    assert len(ids) == len(set(ids))
+    for block in rendered.blocks:
+        check_block(block)
+
+
+def check_commands(*texts: str) -> None:
+    """Every command that is named can be typed in Slack as it stands there."""
+    for text in texts:
+        for line in text.split("\n"):
+            match = None if "/" not in line else _BARE.search(line)
+            assert match is None or "typed" in line or "saisi" in line, (
+                f"{match} cannot be typed in Slack: {line}"
+            )
+
+
+def check_block(block: dict[str, Any]) -> None:
+    match block["type"]:
+        case "header":
+            check_text(block["text"], 100, "plain_text")
+        case "section":
+            check_text(block["text"], 3000, "mrkdwn")
+        case "divider":
+            pass
+        case "data_visualization":
+            DataVisualizationBlock(**block).to_dict()  # Raises what is wrong.
+        case "table":
+            TableBlock(**block).to_dict()
+        case "context":
+            assert 0 < len(block["elements"]) <= 10
+            for element in block["elements"]:
+                check_text(element, 3000)
+        case "actions":
+            assert 0 < len(block["elements"]) <= 5
+            for element in block["elements"]:
+                assert 0 < len(element["action_id"]) <= 255
+                check_pressed(element)
+        case "input":
+            check_text(block["label"], 2000, "plain_text")
+            if "hint" in block:
+                check_text(block["hint"], 2000, "plain_text")
+            assert 0 < len(block["block_id"]) <= 255
+            check_input(block["element"])
+        case other:
+            raise AssertionError(f"no block of ours: {other}")
+
+
+def check_pressed(element: dict[str, Any]) -> None:
+    match element["type"]:
+        case "button":
+            check_text(element["text"], 75, "plain_text")
+            assert 0 < len(element.get("value") or element["url"]) <= 2000
+            assert element.get("style", "primary") in ("primary", "danger")
+        case "static_select":
+            check_text(element["placeholder"], 150, "plain_text")
+            for option in element["options"]:
+                check_text(option.get("description", option["text"]), 75, "plain_text")
+            labels = [option["text"]["text"] for option in element["options"]]
+            assert len(set(labels)) == len(labels), "what reads alike cannot be told apart"
+            check_input(element)
+        case other:
+            raise AssertionError(f"nothing of ours: {other}")
+
+
+def check_input(element: dict[str, Any]) -> None:
+    match element["type"]:
+        case "plain_text_input":
+            assert 0 < element["max_length"] <= 3000
+            assert len(element.get("initial_value", "")) <= element["max_length"]
+        case "static_select" | "multi_static_select" | "radio_buttons" | "checkboxes":
+            most = 100 if element["type"].endswith("select") else 10
+            assert 0 < len(element["options"]) <= most
+            for option in element["options"]:
+                check_text(option["text"], 75, "plain_text")
+                check_text(option.get("description", option["text"]), 75, "plain_text")
+                assert 0 < len(option["value"]) <= 75
+            assert element.get("initial_option") in (None, *element["options"])
+            assert all(option in element["options"] for option in element.get("initial_options", ()))
+        case "datetimepicker":
+            assert len(str(element.get("initial_date_time", 10**9))) == 10
+        case "datepicker":
+            assert re.fullmatch(r"\d{4}-\d\d-\d\d", element.get("initial_date", "2026-12-01"))
+        case "multi_users_select":
+            assert all(user.isalnum() for user in element.get("initial_users", ()))
+        case "users_select":
+            assert element.get("initial_user", "U").isalnum()
+        case other:
+            raise AssertionError(f"no input of ours: {other}")
+
+
+def check_text(text: dict[str, Any], most: int, kind: str = "") -> None:
+    assert 0 < len(text["text"].strip()) <= len(text["text"]) <= most, text
+    assert text["type"] in ((kind,) if kind else TEXTS)
+    if text["type"] == "mrkdwn":
+        assert text["verbatim"] is True, "Slack would look for names in it"
+
+
+def texts(blocks: Sequence[dict[str, Any]]) -> list[str]:
+    return [text for block in blocks if (text := text_of(block))]
+
+
+def check_slack_form(form: Form) -> None:
+    view = form_view(
+        form, Origin("slack:T1/C1", "https://hooks.slack.com/" + "x" * 200, form.draft, form.path)
+    )
+    assert len(view["blocks"]) <= VIEW_BLOCKS
+    assert len(view["private_metadata"]) <= 3000
+    for part in ("title", "submit", "close"):
+        check_text(view[part], 24, "plain_text")
+    for block in view["blocks"]:
+        check_block(block)
+    ids = [block["block_id"] for block in view["blocks"] if block["type"] == "input"]
+    assert len(ids) == len(set(ids))
+    assert ids, "a modal without anything to fill in"

@@ -1,0 +1,33 @@
+"""Platforms say what time it is, and a clock that was wrong is right again."""
+
+from __future__ import annotations
+
+from datetime import UTC, datetime
+from email.utils import format_datetime
+
+from aiohttp import ClientSession, TraceConfig, web
+
+from adapters.common.clock_skew import hear_dates
+from bot.system import SystemClock
+
+NOON = datetime(2026, 12, 1, 12, tzinfo=UTC)
+
+
+async def test_the_clock_hears_the_date_of_an_answer() -> None:
+    clock = SystemClock(lambda: 0.0, lambda: 1000.0)
+    dates = [format_datetime(NOON, usegmt=True), "yesterday"]
+
+    async def answer(request: web.Request) -> web.Response:
+        return web.Response(headers={"Date": dates.pop(0)})
+
+    app = web.Application()
+    app.router.add_get("/", answer)
+    runner = web.AppRunner(app)
+    await runner.setup()
+    await web.TCPSite(runner, "127.0.0.1", 0).start()
+    host, port = runner.addresses[0]
+    async with ClientSession(trace_configs=[hear_dates(TraceConfig(), clock)]) as session:
+        while dates:
+            async with session.get(f"http://{host}:{port}/"):
+                assert clock.now() == NOON
+    await runner.cleanup()

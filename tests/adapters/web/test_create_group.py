@@ -1,0 +1,205 @@
+"""Groups that are started in the browser."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
+from dataclasses import dataclass, field
+from pathlib import Path
+
+import pytest
+from aiohttp import ClientSession, CookieJar
+
+from bot.addresses import AccountRef, ChannelRef
+from bot.framework.buttons import START
+from bot.models.interactions import Door, Form, PlatformFacts, Request
+from tests.support.browser import Browser, faults, overflow
+from tests.support.expected_views import as_in_book
+from tests.support.harness import PATIENCE
+from tests.support.program import free_port, piped
+from tests.support.site import SECRET, Letters, Site, Visitor, link_in, mail_server, opened, text_of
+
+ANA, KAJA = "ana@pano.example", "kaja@pano.example"
+LIST = f"""Zawadi Omar, zawadi@gov.example, government, facilitator
+Kaja Petersen, {KAJA}, civil society
+Noor Aziz, noor@youth.example
+Diego, technical community"""
+FORM = {
+    "f-name": "Harmattan Committee",
+    "f-rules": "majority",
+    "f-ask": "Shall we publish the draft?",
+    "f-people": LIST,
+    "f-own_name": "Ana Sow",
+    "f-own_mail": ANA,
+    "f-zone": "Accra",
+}
+
+
+@dataclass
+class Program:
+    """`convenor run` in a process of its own."""
+
+    folder: Path
+    mail_port: int
+    port: int = field(default_factory=free_port)
+
+    @property
+    def url(self) -> str:
+        return f"http://127.0.0.1:{self.port}"
+
+    async def settles(self) -> None:
+        """It does so by itself."""
+
+    @asynccontextmanager
+    async def runs(self, until: str) -> AsyncIterator[str]:
+        """Gives the line that begins so."""
+        with piped(
+            "run", folder=self.folder, CONVENOR_WEB_PORT=str(self.port), CONVENOR_SECRET_KEY=SECRET,
+            CONVENOR_WEB_URL=self.url, CONVENOR_SMTP_URL=f"smtp://127.0.0.1:{self.mail_port}",
+            CONVENOR_MAIL_FROM="bot@example.org",
+        ) as running:  # fmt: skip
+            line = ""
+            while not line.startswith(until):
+                line = await asyncio.wait_for(asyncio.to_thread(running.stdout.readline), PATIENCE)
+                assert line, "it ended"
+            yield line
+            running.process.terminate()
+            await running.process.wait()
+
+
+@pytest.fixture
+async def letters() -> AsyncIterator[tuple[Letters, int]]:
+    """A mail server, and its port."""
+    letters, port = Letters(), free_port()
+    server = await mail_server(letters, port)
+    yield letters, port
+    server.close()
+
+
+async def test_from_make_run_to_the_vote_of_a_second_person(
+    letters: tuple[Letters, int], tmp_path: Path
+) -> None:
+    """Nobody types a command or a token."""
+    mail, port = letters
+    program = Program(tmp_path, port)
+    async with (
+        ClientSession(cookie_jar=CookieJar(unsafe=True)) as mine,
+        ClientSession(cookie_jar=CookieJar(unsafe=True)) as hers,
+    ):
+        ana, kaja = Visitor(program, mine), Visitor(program, hers)
+        async with program.runs("Start the first group: ") as greeting:
+            link = greeting.split()[-1]
+            seen = await ana.presses("Continue", await ana.reads(link), **FORM)
+            assert "Invite 3 people to Harmattan Committee?" in seen.said
+            await ana.presses("Send me the link", seen)
+            begun = await ana.presses("Start and invite", await ana.reads(link_in(await mail.next())))
+            assert "Harmattan Committee is ready." in begun.said
+            asked = await ana.presses("Choose my stakeholder group", begun)
+            assert (
+                "You represent: government."
+                in (await ana.presses("Save", asked, **{"f-stakeholder": "government"})).said
+            )
+            came = {str(letter["To"]): letter for letter in [await mail.next() for _ in range(3)]}
+            assert "Your role: facilitator. You represent: government." in text_of(came["zawadi@gov.example"])
+            voted = await kaja.presses("Yes", await kaja.reads(link_in(came[KAJA])))
+            assert "You voted yes." in voted.said
+            assert "Voted so far 1 of 4" in (await ana.reads("/harmattan-committee/P-1")).said
+
+        async with program.runs("Its pages: "):
+            again = await kaja.reads(voted.address)
+            assert "You voted yes." in again.said, "going back works after a restart, too"
+            assert "You voted" not in (await ana.reads(voted.address)).said, "only the session that sent it"
+
+
+async def starts(site: Site, visitor: Visitor, **form: str) -> str:
+    """What somebody whom we know reads at last."""
+    page = await visitor.presses("Continue", await visitor.reads("/start"), **form)
+    for label in ("Start and invite", "Start group"):
+        if f">{label}</button>" in page.text:
+            return (await visitor.presses(label, page)).said
+    return page.said
+
+
+async def test_members_start_groups_and_strangers_read_why_not(site: Site) -> None:
+    filled = await site.visitor().reads("/start?rules=consent&stakeholders=youth | media")
+    assert 'value="youth | media"' in filled.text, (
+        "there is no group yet, and the operator sits at this machine"
+    )
+    ana = site.world.person("ana")
+    assert (await ana.says('/group create "Harmattan"')).ok
+    stranger = await site.visitor().reads("/start")
+    assert "Groups here are started by people who belong to one." in stranger.said
+    assert (await ana.says(f"/member import Kaja Petersen <{KAJA}>")).ok
+    assert (await ana.presses("Send invitations")).ok
+    await site.world.passes(minutes=1)
+    (letter,) = site.letters.take()
+    kaja = site.visitor()
+    await kaja.presses("That is wrong", await kaja.reads(link_in(letter)))
+    known = PlatformFacts(may_start=True)
+    window = Request(
+        "", AccountRef("web", "", "x"), ChannelRef("web", "", "@x"), Door.FORM, START, known=known
+    )
+    shown = await site.world.app.engine.form(window, keep=False)
+    assert isinstance(shown, Form)
+    as_in_book("start-window", shown)
+    form = await kaja.reads("/start")
+    assert "Your e-mail address" not in form.said, "she is known"
+    seen = await kaja.presses("Continue", form, **{**FORM, "f-name": "Harmattan", "f-zone": "Nowhere at all"})
+    assert seen.status == 409
+    assert "zawadi@gov.example" in seen.text, "nothing has to be typed again"
+    seen = await kaja.presses("Continue", form, **{"f-name": "Sahara", "f-rules": "majority"})
+    assert "City For example Nairobi." in seen.said
+    wrong = await kaja.presses("Start group", seen, **{"f-zone": "Nowhere at all"})
+    assert all(each in wrong.text for each in ("I do not know the time zone", 'value="Nowhere at all"'))
+    said = await starts(site, kaja, **{"f-name": "Sahel", "f-rules": "balanced", "f-zone": "Accra"})
+    assert "Sahel is ready." in said
+    listed = await kaja.reads("/sahel")
+    assert listed.status == 200
+    assert (await site.visitor().reads("/sahel")).status == 404, "it is private"
+    for name in ("Cowries", "Dunes"):
+        assert f"{name} is ready." in await starts(site, kaja, **{"f-name": name, "f-rules": "majority"})
+    assert "Nobody has joined 3 of your groups yet." in (await kaja.reads("/start")).said
+
+
+async def test_everybody_can_use_its_pages(story_url: str, browser: Browser) -> None:
+    """Axe finds no fault, and nothing is wider than a small phone."""
+    async with (
+        opened(story_url, CONVENOR_START="everybody") as site,
+        browser.page(width=320, dark=True) as page,
+    ):
+
+        async def presses(label: str, *, is_new: bool = True) -> None:
+            async with page.expect_navigation():
+                await page.get_by_role("button", name=label).first.click()
+            if is_new:
+                assert not await faults(page), label
+                assert await overflow(page) <= 0, label
+
+        await page.goto(site.url)
+        await presses("Start a group")
+        for name, value in FORM.items():
+            if name not in ("f-rules", "f-zone"):
+                await page.locator(f"[name={name}]").fill(value)
+        await presses("Continue")
+        assert "Invite 3 people" in await page.locator("h1").inner_text()
+        await presses("Change", is_new=False)
+        assert await page.locator("[name=f-people]").input_value() == LIST
+        await presses("Continue", is_new=False)
+        await page.get_by_label("City").fill("Accra")
+        await presses("Send me the link")
+        await site.settles()
+        (letter,) = site.letters.take()
+        assert letter["Subject"] == "Start your group: 3 invitations wait"
+        assert "Did not ask" not in text_of(letter)
+        await page.goto(link_in(letter))
+        await presses("Start and invite")
+        await page.goto(f"{site.url}/harmattan-committee")
+        assert not await faults(page)
+        await page.goto(f"{site.url}/inbox")
+        await page.get_by_role("link", name="New poll").click()
+        await page.goto(page.url)  # It can be kept, or sent to a colleague.
+        assert await page.locator("[name=f-closes]").input_value() == "2026-12-08T18:00"
+        await page.locator("[name=f-question]").fill("Who takes notes?")
+        await presses("Ask 4 people")
+        assert "Posted: Who takes notes?" in await page.locator("main").inner_text()

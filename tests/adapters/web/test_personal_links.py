@@ -1,0 +1,585 @@
+"""People without an app: from an e-mail to a counted vote, by plain HTTP."""
+
+from __future__ import annotations
+
+import re
+import sqlite3
+from contextlib import closing
+
+import pytest
+
+from adapters.web.views.layout import STYLE
+from tests.support.scenarios.linked_accounts import code_of
+from tests.support.site import Page, Site, Visitor, link_in, opened, text_of
+from tests.support.site_snapshot import played_once
+
+MAIL = "amina@example.org"
+_SENDS = re.compile(r'<button class="go">([^<]*)</button></p></form>')
+
+
+@played_once
+async def founded(site: Site, before: str = "") -> None:
+    """A public group, begun on a chat. `before`: what Ana says while it is not public yet."""
+    ana = site.world.person("ana")
+    assert (await ana.says('/group create "Harmattan"')).ok
+    assert (await ana.says("/member join government")).ok
+    assert not before or (await ana.says(before)).ok
+    assert (await ana.says("/group set public:yes")).ok
+    await site.world.passes(hours=49)
+
+
+async def asks_to_join(site: Site, browser: Visitor, mail: str = MAIL) -> Page:
+    form = await browser.reads("/harmattan/ask/member.join")
+    given = {"f-own_name": "Amina Diallo", "f-own_mail": mail, "f-stakeholder": "civil society"}
+    return await browser.presses("Join", form, **given)
+
+
+async def joins(site: Site, browser: Visitor, mail: str = MAIL) -> Page:
+    """A member who has no app. Returns what they read, before Ana lets them in."""
+    await asks_to_join(site, browser, mail)
+    (letter,) = site.letters.take()
+    form = await browser.reads(link_in(letter))
+    page = await browser.presses("Join", form)
+    if "is asked to let you in" in page.said:
+        await lets_in(site, mail)
+    return page
+
+
+async def lets_in(site: Site, mail: str = MAIL) -> None:
+    """Ana sees from which address somebody comes."""
+    ana = site.world.person("ana")
+    asked = (await ana.says("/member confirm")).text
+    # Who is called like somebody else has a number behind the name.
+    assert re.search(
+        rf"Amina Diallo( \d+)? wants to join\. Civil society\. E-mail: {re.escape(mail)}\.", asked
+    )
+    assert (await ana.presses("Let in")).ok
+    await site.world.passes(minutes=1)
+    (letter,) = site.letters.take()
+    assert (letter["Subject"], letter["To"]) == ("In Harmattan you represent: civil society.", mail)
+
+
+@played_once
+async def with_amina(site: Site) -> Visitor:
+    """That group, with a member who has no app. Returns the browser in which she joined."""
+    await founded(site)
+    await joins(site, browser := site.visitor())
+    return browser
+
+
+async def asked(site: Site, question: str = "Shall we meet on Monday?", rest: str = "") -> str:
+    """A poll opens. Returns the link in the e-mail that tells of it."""
+    opened = await site.world.person("ana").says(f'/poll open "{question}" closes:"in 5 days" {rest}')
+    assert opened.ok, opened.text
+    await site.world.passes(days=1)
+    (letter,) = site.letters.take()
+    return link_in(letter)
+
+
+async def result(site: Site) -> str:
+    """How the votes on the first poll stand, to somebody who asked."""
+    await site.world.passes(days=6)
+    return (await site.world.person("ana").says("/poll show P-1")).text
+
+
+async def test_from_an_e_mail_to_a_counted_vote(site: Site) -> None:
+    await founded(site)
+    said = await asks_to_join(site, site.visitor())
+    assert f"Open the link that we sent to {MAIL}, and you are in." in said.said
+    (letter,) = site.letters.take()
+    form = await site.visitor().reads(link_in(letter))
+    assert "You are here as Amina Diallo." in form.said
+    assert "private sector" not in form.said, "it was chosen before"
+    waits = await site.visitor().presses("Join", form)
+    assert "ana is asked to let you in. Until then you can read." in waits.said
+    ana = site.world.person("ana")
+    await lets_in(site)
+
+    await ana.says('/poll open "Shall we meet on Monday?" closes:"in 5 days"')
+    assert not site.letters.take(), "it comes with the message of the day"
+    await site.world.passes(days=1)
+    (letter,) = site.letters.take()
+    assert letter["Subject"].startswith("Vote by Tue 8 Dec")
+    assert letter["To"] == MAIL
+    assert "Shall we meet on Monday?" in text_of(letter)
+
+    phone = site.visitor()
+    page = await phone.reads(link_in(letter))
+    assert "Shall we meet on Monday?" in page.said
+    voted = await phone.presses("Yes", page)
+    assert "You voted yes." in voted.said
+    (confirmed,) = site.letters.take()
+    assert confirmed["Subject"] == "You voted yes: Shall we meet on Monday?"
+    assert "If that was not you" in text_of(confirmed)
+    changed = await phone.presses("No", await phone.reads("/inbox") if "No" not in page.said else page)
+    assert "Changed: you now vote no." in changed.said
+    assert not site.letters.take(), "one confirmation"
+    assert "Yes: 0. No: 1" in await result(site)
+
+
+async def test_a_domain_may_have_any_letters(site: Site) -> None:
+    await founded(site)
+    said = await asks_to_join(site, site.visitor(), "amina@exämple.org")
+    assert "Open the link that we sent to amina@exämple.org, and you are in." in said.said
+    (letter,) = site.letters.take()
+    assert letter["To"] == "amina@xn--exmple-cua.org"
+    await site.visitor().presses("Join", await site.visitor().reads(link_in(letter)))
+    page = await site.visitor().reads("/in")
+    await site.visitor().presses("Send me my link", page, mail="Amina@EXÄMPLE.org")
+    assert [letter["Subject"] for letter in site.letters.take()] == ["Open your inbox in Convenor"]
+
+
+@pytest.mark.parametrize("knows", [True, False])
+async def test_a_name_in_other_letters_needs_a_server_that_knows_them(knows: bool, story_url: str) -> None:
+    async with opened(story_url, knows) as site:
+        await founded(site)
+        said = await asks_to_join(site, site.visitor(), "амина@пример.рф")
+        letters = site.letters.take()
+        if not knows:
+            assert (said.status, letters) == (409, [])
+            assert "cannot write to addresses with such letters. Please use another one." in said.said
+            return
+        assert [letter["To"] for letter in letters] == ["амина@xn--e1afmkfd.xn--p1ai"]
+        form = await site.visitor().reads(link_in(*letters))
+        assert "is asked to let you in" in (await site.visitor().presses("Join", form)).said
+
+
+async def test_an_address_needs_a_whole_domain(site: Site) -> None:
+    await founded(site)
+    for wrong in (
+        "fatou@example",
+        "fatou@example.",
+        "fatou",
+        "fatou@i❤.ws",
+        "fatou@exämple",
+        f"{'a' * 250}@example.org",
+    ):
+        said = await asks_to_join(site, site.visitor(), wrong)
+        assert (said.status, "This is no e-mail address." in said.said) == (409, True), wrong
+        assert 'type="email" autocomplete="email" id="f-own_mail" name="f-own_mail"' in said.text
+        assert f'value="{wrong}"' in said.text, "nobody has to write it again"
+    assert not site.letters.take()
+
+
+@pytest.mark.parametrize("missing", ["CONVENOR_SECRET_KEY", "CONVENOR_SMTP_URL"])
+async def test_without_e_mail_a_coordinator_lets_people_in(missing: str, story_url: str) -> None:
+    async with opened(story_url, **{missing: ""}) as site:
+        await founded(site)
+        assert (await site.world.person("ana").says('/poll open "Tea?" closes:"in 5 days"')).ok
+        for address in ("/harmattan", "/harmattan/P-1"):
+            page = await site.visitor().reads(address)
+            assert "I am a member: I have a code" in page.said
+            assert "send me my link" not in page.said
+        join = await site.visitor().reads("/harmattan/ask/member.join")
+        assert "Join Harmattan ana can let you in. Type a code" in join.said
+        assert "e-mail" not in join.said
+        code = re.search(
+            r"Your code: ([0-9A-Z-]+)", (await site.world.person("ana").whispers("/member link")).text
+        )
+        assert code
+        phone = site.visitor()
+        inbox = await phone.presses("Open my inbox", await phone.reads("/in"), code=code[1])
+        assert "Use this address" not in inbox.text
+        assert "Sign out on this device" in inbox.text
+
+
+async def test_the_copy_of_ones_data_has_the_address(site: Site) -> None:
+    phone = await with_amina(site)
+    copy = await phone.presses("Copy of my data", await phone.presses("My data", await phone.reads("/inbox")))
+    assert f"Your e-mail address: {MAIL}" in copy.said
+
+
+async def test_opening_a_link_changes_nothing(site: Site) -> None:
+    """Mail scanners open every link, some of them often."""
+    await with_amina(site)
+    opened = await site.world.person("ana").says('/poll open "Shall we meet on Monday?" closes:"in 5 days"')
+    assert opened.ok
+    await site.world.passes(days=1)
+    (letter,) = site.letters.take()
+    links = set(re.findall(r"https?://[^\s\"'<>]+/in/[^\s\"'<>]+", letter.as_string().replace("=\n", "")))
+    links |= {link_in(letter), letter["List-Unsubscribe"].strip("<>")}
+    links |= {"/", "/in", "/harmattan", "/harmattan/P-1", "/harmattan/polls", "/harmattan/ask/member.join"}
+    before = content(site)
+    for link in links:
+        for method in ("GET", "HEAD", "GET"):
+            page = await site.visitor().reads(link, method)
+            assert page.status == 200, (link, page.said)
+            assert "Set-Cookie" not in page.headers
+    assert content(site) == before
+    phone = site.visitor()
+    assert "You voted yes." in (await phone.presses("Yes", await phone.reads(link_in(letter)))).said
+
+
+def content(site: Site) -> list[str]:
+    with closing(sqlite3.connect(site.world.url.removeprefix("sqlite:///"))) as database:
+        return list(database.iterdump())
+
+
+async def test_what_is_sent_twice_counts_once_and_what_is_changed_counts(site: Site) -> None:
+    await with_amina(site)
+    phone = site.visitor()
+    page = await phone.reads(await asked(site))
+    said = [await phone.presses(label, page) for label in ("Yes", "Yes", "No", "Yes")]
+    assert said[0].said == said[1].said
+    assert "you now vote no" in said[2].said
+    assert "you now vote yes" in said[3].said
+    assert "Yes: 1. No: 0" in await result(site)
+
+
+async def test_one_person_has_one_vote_whichever_door(site: Site) -> None:
+    """Ben votes on a chat, then in a browser, which a code has let in."""
+    await founded(site)
+    ana, ben = site.world.people("ana", "ben")
+    await ben.says("/member join government")
+    await ana.says('/poll open "Shall we meet on Monday?" closes:"in 5 days"')
+    assert (await ben.presses("Yes", on="P-1")).ok
+    code = re.search(r"Your code: ([0-9A-Z-]+)", (await ben.whispers("/member link")).text)
+    assert code
+    browser = site.visitor()
+    way_in = await browser.reads("/in")
+    wrong = await browser.presses("Open my inbox", way_in, code="AAAA-BBBB-CCCC")
+    assert "That code is not right" in wrong.said
+    assert ">ben</a>" in (await browser.presses("Open my inbox", way_in, code=code[1])).text
+    page = await browser.reads("/harmattan/P-1")
+    assert "you now vote no" in (await browser.presses("No", page)).said
+    assert "Yes: 0. No: 1" in await result(site)
+
+
+async def test_who_came_by_mail_needs_no_place_in_the_channel(site: Site) -> None:
+    """Who came by the channel does, also with an e-mail address."""
+    await founded(site)
+    ben, chat = site.world.people("ben", "amina")
+    await ben.says("/member join government")
+    mailed, browser = site.visitor(), site.visitor()
+    await joins(site, mailed)
+    await browser.presses("Open my inbox", await browser.reads("/in"), code=await code_of(ben))
+    made = await mailed.presses(
+        "Use another account", await mailed.presses("Settings", await mailed.reads("/inbox"))
+    )
+    await chat.whispers(f"/member link {re.findall(r'[0-9A-Z]{4}-[0-9A-Z-]{9}', made.said)[0]}")
+    assert (await chat.presses("Join them")).ok
+    for each in (ben, chat):
+        await each.leaves()
+    listed = (await site.world.person("ana").says("/member list")).text
+    assert (listed.count("left the channel"), "ben (left the channel)" in listed) == (1, True)
+
+
+async def test_who_joins_twice_has_one_vote(site: Site) -> None:
+    await founded(site)
+    for _ in range(2):
+        await joins(site, site.visitor())
+    assert "2 members" in (await site.world.person("ana").says("/member list")).text
+
+
+async def test_one_mailbox_is_one_request(site: Site) -> None:
+    """Whatever stands behind a plus sign. At some providers that is somebody else, so it opens nobody's inbox."""
+    await founded(site)
+    links = []
+    for mail in ("mal+1@example.org", "mal+2@example.org"):
+        await asks_to_join(site, site.visitor(), mail)
+        (letter,) = site.letters.take()
+        assert letter["To"] == mail
+        links.append(link_in(letter))
+    first, second = [await site.visitor().reads(link) for link in links]
+    browser = site.visitor()
+    assert "is asked to let you in" in (await browser.presses("Join", first)).said
+    other = site.visitor()
+    said = await other.presses("Join", second)
+    assert "Open the link that we sent to mal+1@example.org, and you are in." in said.said
+    assert (await other.reads("/inbox")).status == 403
+    (letter,) = site.letters.take()
+    assert letter["To"] == "mal+1@example.org"
+    await other.presses("Join", await other.reads(link_in(letter)))
+    ana = site.world.person("ana")
+    assert (await ana.says("/member confirm")).text.count("wants to join") == 1
+    refused = await asks_to_join(site, site.visitor(), "mal+4@example.org")
+    assert refused.status == 429, "three e-mails an hour for a mailbox"
+
+
+async def test_nobody_gets_an_account_without_an_address(site: Site) -> None:
+    """Also not by something that is refused first."""
+    await founded(site)
+    await asks_to_join(site, site.visitor())
+    (letter,) = site.letters.take()
+    browser = site.visitor()
+    action, sent = (await browser.reads(link_in(letter))).sends("Join")
+    refused = await browser.sends(action, {**sent, "f-role": "coordinator"})
+    assert (refused.status, "You are here as Amina Diallo." in refused.said) == (409, True)
+    assert (await browser.reads("/inbox")).status == 403
+    mended = {"f-role": "", "f-stakeholder": "civil society"}
+    assert "is asked to let you in" in (await browser.presses("Join", refused, **mended)).said
+    await lets_in(site)
+
+
+async def test_a_coordinator_lets_somebody_in(site: Site) -> None:
+    await founded(site)
+    ana = site.world.person("ana")
+    assert (await ana.says('/member import "Kofi, civil society"')).ok
+    made = await ana.says('/member link who:"Kofi"')
+    assert made.ok, made.text
+    link, code = re.search(r"http\S+/in/\S+", made.text), re.search(r"phone: ([0-9A-Z-]+)", made.text)
+    assert link
+    assert code
+    kofi = site.visitor()
+    assert "You are here as Kofi." in (await kofi.reads(link[0])).said
+    by_phone = site.visitor()
+    inbox = await by_phone.presses("Open my inbox", await by_phone.reads("/in"), code=code[1])
+    assert ">Kofi</a>" in inbox.text
+    refused = await ana.says("/member link who:ana")
+    assert "gets a link there" in refused.text, "nobody acts for those who can do it themselves"
+
+
+async def test_a_missing_reason_brings_the_form_back(site: Site) -> None:
+    await with_amina(site)
+    phone = site.visitor()
+    page = await phone.reads(await asked(site, rest="method:consent"))
+    form = await phone.presses("Object", page)
+    again = await phone.presses("Post objection", form, **{"f-text": "", "f-resolve": "Wait for the budget."})
+    assert "Wait for the budget." in again.text
+    assert "fault" in again.text
+    done = await phone.presses("Post objection", again, **{"f-text": "There is no money."})
+    assert "Objection posted: “There is no money.”" in done.said
+
+
+@pytest.mark.slow
+async def test_nobody_has_to_type_a_command(site: Site) -> None:
+    """Whatever a coordinator sends: what a chat tells them to type is a button here."""
+    await founded(site)
+    code = re.search(r"Your code: (\S+)", (await site.world.person("ana").says("/member link")).text)
+    assert code
+    ana = site.visitor()
+    await ana.presses("Open my inbox", await ana.reads("/in"), code=code[1])
+    for path, spec in site.world.app.engine.specs.items():
+        if spec.command.reads or path in ("privacy erase", "member leave", "group close", "account signout"):
+            continue
+        form = await ana.reads(f"/harmattan/ask/{path.replace(' ', '.')}")
+        if not (sends := _SENDS.search(form.text)):
+            continue
+        for typed in ({}, {f"f-{name}": "nonsense" for name in spec.by_name}):
+            answer = await ana.presses(sends[1], form, **typed)
+            assert "<code>/" not in answer.text or path == "member link", (path, answer.said)
+            assert "no parameter" not in answer.said, (path, answer.said)
+    form = await ana.reads("/harmattan/ask/reminder.done")
+    refused = await ana.presses("Send", form, **{"f-reminder": "N-7"})
+    assert "I cannot find this reminder. To see yours: My reminders" in refused.said
+    assert "You have no reminders" in (await ana.presses("My reminders", refused)).said
+
+
+async def test_a_text_that_is_too_long_is_told(site: Site) -> None:
+    """It stays in the form, unless it is longer than any form."""
+    await with_amina(site)
+    phone = site.visitor()
+    form = await phone.presses("Object", await phone.reads(await asked(site, rest="method:consent")))
+    again = await phone.presses("Post objection", form, **{"f-text": "long " * 1000})
+    assert again.status == 409
+    assert "long " * 1000 in again.text
+    huge = await phone.presses("Post objection", form, **{"f-text": "long " * 40_000})
+    assert (huge.status, "Your text is too long" in huge.said) == (413, True)
+
+
+async def test_a_changed_question_does_not_take_an_old_vote(site: Site) -> None:
+    await with_amina(site)
+    phone = site.visitor()
+    page = await phone.reads(await asked(site))
+    assert (await site.world.person("ana").says('/poll amend P-1 question:"Shall we meet on Friday?"')).ok
+    late = await phone.presses("Yes", page)
+    assert "The question has just changed." in late.said
+    assert late.status == 409
+    assert "You voted yes." in (await phone.presses("Yes", late)).said
+
+
+async def test_who_comes_too_early_is_reminded(site: Site) -> None:
+    phone = await with_amina(site)
+    ana = site.world.person("ana")
+    assert (await ana.says('/poll open "Shall we meet on Monday?" opens:"in 2 days" closes:"in 5 days"')).ok
+    page = await phone.reads("/harmattan/P-1")
+    assert "Not open yet Voting opens in 2 days" in page.said
+    done = await phone.presses("Remind me", page)
+    assert "in 2 days" in done.said
+    assert "P-1" in done.said
+    assert done.status == 200
+
+
+async def test_an_old_page_does_nothing(site: Site) -> None:
+    await with_amina(site)
+    phone = site.visitor()
+    page = await phone.reads(await asked(site))
+    await site.world.passes(hours=25)
+    old = await phone.presses("Yes", page)
+    assert (old.status, "This page is too old" in old.said) == (403, True)
+
+
+async def test_who_left_the_group_can_do_nothing_there(site: Site) -> None:
+    """An old session only says who somebody is."""
+    phone = await with_amina(site)
+    form = await phone.presses("Add action", await phone.reads("/inbox"))
+    assert (await site.world.person("ana").says('/member remove "Amina Diallo" reason:"moved"')).ok
+    refused = await phone.presses("Add action", form, **{"f-text": "Send the draft"})
+    assert refused.status == 404, "for them there is no such group any more"
+
+
+async def test_an_address_that_refuses_is_told_to_the_coordinator(site: Site) -> None:
+    await with_amina(site)
+    await asked(site)
+    ana = site.world.person("ana")
+    site.letters.refused.add(MAIL)
+    await ana.says('/poll open "Who brings the tea?" options:"ana, ben" closes:"in 5 days"')
+    await site.world.passes(days=3)
+    assert "Email to Amina Diallo does not arrive. Only they can change" in (await ana.whispers("/me")).text
+
+
+async def test_who_facilitates_reads_the_answers(site: Site) -> None:
+    """The coordinator uses a chat, and has given an address in the browser."""
+    await with_amina(site)
+    ana, browser = site.world.person("ana"), site.visitor()
+    code = re.search(r"Your code: ([0-9A-Z-]+)", (await ana.whispers("/member link")).text)
+    assert code
+    inbox = await browser.presses("Open my inbox", await browser.reads("/in"), code=code[1])
+    await browser.presses("Use this address", inbox, mail="ana@example.org")
+    (letter,) = site.letters.take()
+    saved = await browser.presses("Use this address", await browser.reads(link_in(letter)))
+    assert "Your email address is now ana@example.org." in saved.said
+    assert (await ana.says('/poll open "Shall we meet on Monday?" closes:"in 5 days"')).ok
+    await site.world.passes(days=1)
+    (letter,) = site.letters.take()
+    assert (letter["To"], letter["Reply-To"]) == (MAIL, "ana <ana@example.org>")
+    assert "You can answer this e-mail: ana reads it." in text_of(letter)
+
+
+async def test_unsubscribing_takes_one_click(site: Site) -> None:
+    await with_amina(site)
+    ana = site.world.person("ana")
+    await ana.says('/poll open "Shall we meet on Monday?" closes:"in 5 days"')
+    await site.world.passes(days=1)
+    (letter,) = site.letters.take()
+    assert letter["Subject"] == "Vote by Tue 8 Dec: Shall we meet on Monday?"
+    assert re.search(r"Closes Tue 8 Dec 2026, \d\d:\d\d UTC", text_of(letter))
+    asks = await site.visitor().reads(letter["List-Unsubscribe"].strip("<>"))
+    assert "Stop all e-mails? Stop them One a week" in asks.said
+    sent = await site.visitor().sends(
+        letter["List-Unsubscribe"].strip("<>"), {"List-Unsubscribe": "One-Click"}
+    )
+    assert sent.status == 200
+    await ana.says('/poll open "Who brings the tea?" options:"ana, ben" closes:"in 5 days"')
+    await site.world.passes(days=6)
+    assert not site.letters.take()
+
+
+@pytest.mark.parametrize("wanted", ["Sign out on this device", "Sign out everywhere"])
+async def test_leaving_ends_the_links_too(wanted: str, site: Site) -> None:
+    """They stay in the history of a shared phone."""
+    await with_amina(site)
+    link = await asked(site)
+    phone = site.visitor()
+    await phone.presses("Yes", await phone.reads(link))
+    out = await phone.presses(wanted, await phone.reads("/inbox"))
+    assert "You are signed out" in out.said
+    assert "cookies" in out.headers["Clear-Site-Data"]
+    assert (await phone.reads("/inbox")).status == 403
+    assert "This link has ended" in (await phone.reads(link)).said
+
+
+async def test_signing_out_ends_this_session_and_no_other(site: Site) -> None:
+    """With the links that were opened in it, also if somebody only looked. What somebody copied is no key any more."""
+    await founded(site)
+    laptop, phone = site.visitor(), site.visitor()
+    await joins(site, laptop)
+    links = [await asked(site)]
+    for _ in range(2):
+        await site.world.passes(minutes=1)
+        await site.visitor().presses("Send me my link", await site.visitor().reads("/in"), mail=MAIL)
+        links += map(link_in, site.letters.take())
+    await phone.presses("Yes", await phone.reads(links[0]))
+    await phone.reads(links[1])
+    (copied,) = (cookie.value for cookie in phone.http.cookie_jar)
+    await phone.presses("Sign out on this device", await phone.reads("/inbox"))
+    assert (await phone.reads("/inbox", Cookie=f"convenor={copied}")).status == 403
+    assert [(await site.visitor().reads(link)).status for link in links] == [403, 403, 200]
+    assert (await laptop.reads("/inbox")).status == 200
+    assert "now vote no." in (await laptop.presses("No", await laptop.reads("/harmattan/P-1"))).said
+    await laptop.presses("Sign out everywhere", await laptop.reads("/inbox"))
+    assert (await site.visitor().reads(links[2])).status == 403
+
+
+async def test_who_wants_to_stays_signed_in_for_30_days(site: Site) -> None:
+    """Else until the browser is closed."""
+    phone = await with_amina(site)
+    inbox = await phone.reads("/inbox")
+    (session,) = phone.http.cookie_jar
+    assert not session["max-age"]
+    assert (await phone.presses("Keep me signed in on this device", inbox)).status == 200
+    (session,) = phone.http.cookie_jar
+    assert session["max-age"] == str(30 * 24 * 60 * 60)
+    await site.world.passes(days=29)
+    assert (await phone.reads("/inbox")).status == 200
+    await site.world.passes(days=2)
+    assert (await phone.reads("/inbox")).status == 403
+
+
+async def test_a_link_is_good_until_a_week_after_the_close(site: Site) -> None:
+    await with_amina(site)
+    assert (
+        await site.world.person("ana").says('/poll open "Shall we meet on Monday?" closes:"in 40 days"')
+    ).ok
+    await site.world.passes(days=1)
+    link = link_in(site.letters.take()[0])
+    await site.world.passes(days=38)
+    phone = site.visitor()
+    assert "You voted yes." in (await phone.presses("Yes", await phone.reads(link))).said
+    await site.world.passes(days=7)
+    assert "Passed." in (await phone.reads(link)).said
+    await site.world.passes(days=3)
+    assert "This link has ended" in (await phone.reads(link)).said
+
+
+async def test_a_first_vote_costs_little(site: Site) -> None:
+    """On a slow line, by somebody who was never here: three requests, 15 kB. The e-mail has under 10 kB."""
+    await with_amina(site)
+    assert (
+        await site.world.person("ana").says('/poll open "Shall we meet on Monday?" closes:"in 5 days"')
+    ).ok
+    await site.world.passes(days=1)
+    (letter,) = site.letters.take()
+    assert len(letter.as_bytes()) < 10_000
+    phone = site.visitor()
+    page = await phone.reads(link_in(letter))
+    sheet = await phone.reads(STYLE)
+    voted = await phone.presses("Yes", page)
+    assert "You voted yes." in voted.said
+    assert sum(int(each.headers["Content-Length"]) for each in (page, sheet, voted)) < 15_000
+
+
+async def test_one_e_mail_a_day_at_most_and_on_mondays_the_week(site: Site) -> None:
+    await with_amina(site)
+    ana = site.world.person("ana")
+    for number in range(14):  # From Thursday, one in the morning and one in the evening.
+        await ana.says(f'/poll open "Question {number}?" closes:"in 5 days"')
+        await site.world.passes(hours=12)
+    letters = site.letters.take()
+    days = [letter["Date"].datetime.strftime("%a") for letter in letters]
+    assert days == ["Fri", "Sat", "Sun", "Mon", "Tue", "Wed", "Thu"], "a weekend holds back no question"
+    weekly = ["This week" in text_of(letter) for letter in letters]
+    assert weekly == [day == "Mon" for day in days]
+
+
+async def test_an_old_link_tells_what_came_of_it(site: Site) -> None:
+    await with_amina(site)
+    link = await asked(site)
+    phone = site.visitor()
+    await phone.presses("Yes", await phone.reads(link))
+    await site.world.passes(days=31)
+    old = await site.visitor().reads(link)
+    assert "This link has ended" in old.said
+    assert "Passed 8 December 2026. Yes: 1. No: 0." in old.said
+
+
+async def test_what_chat_says_of_the_record_leads_there(site: Site) -> None:
+    """Who reads *This week* or checks the record can compare it on their own computer."""
+    await founded(site)
+    ana, visitor = site.world.person("ana"), site.visitor()
+    checked = (await ana.says("/record verify")).text.split()
+    (file,) = (word for word in checked if word.endswith("/harmattan/record.json"))
+    assert '"entries"' in (await visitor.reads(file.removeprefix(site.url))).text
+    (kept,) = (word for word in (await ana.says("/digest now")).text.split() if "/record#" in word)
+    page, _, fingerprint = kept.removeprefix(site.url).partition("#")
+    assert "still in the record" in (await visitor.reads(f"{page}?fingerprint={fingerprint}")).said

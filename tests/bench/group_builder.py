@@ -1,0 +1,135 @@
+"""A working group of any size, made by the shortest way: what a bench measures comes after."""
+
+from __future__ import annotations
+
+from collections.abc import AsyncIterator, Iterator
+from contextlib import contextmanager
+from datetime import timedelta
+from pathlib import Path
+from tempfile import TemporaryDirectory
+
+import sqlalchemy as sa
+
+from adapters.console.simulation import MAIN, account, where
+from bot.app.bootstrap import App, build
+from bot.jobs.runner import run_timer
+from bot.models.interactions import Answer, Door, PlatformFacts, Reply, Request
+from bot.ports import Priority
+from bot.system import VirtualClock
+from storage.db.base import table
+from storage.groups.tables import AccountRow, PersonRow, SeatRow, StakeholderRow
+from storage.polls import polls
+from storage.polls.ballots import BallotRow
+from storage.session import Session
+from tests.support.harness import START
+
+CREATOR = "ana"
+_USUAL = {name: field.default for name, field in SeatRow.model_fields.items() if name != "id"}
+
+
+class Hall:
+    """One group with one poll in it, `P-1`, and `size` members on its roll besides the coordinator."""
+
+    def __init__(self, folder: Path, size: int) -> None:
+        self.path = folder / "convenor.db"
+        self.clock = VirtualClock(START)
+        self.app: App = build(f"sqlite:///{self.path}", {}, clock=self.clock)
+        self.size = size
+        self._count = 0
+
+    async def found(self) -> None:
+        """The group, with nobody but its coordinator."""
+        await self.says(CREATOR, '/group create "Bench"')
+        await self.says(CREATOR, "/member join government")
+
+    async def fill(self, parts: int = 0) -> None:
+        """All its members, and a poll that they can vote on; with so many parts."""
+        if not self._count:
+            await self.found()
+        await self.app.store.write(self._seats, long=True)
+        more = f' parts:"{"|".join(f"Chapter {n}" for n in range(1, parts + 1))}"' if parts else ""
+        await self.says(CREATOR, f'/poll open "Adopt the draft?" closes:"in 7 days"{more}')
+
+    def _seats(self, tx: Session) -> None:
+        stakeholders = [row[0] for row in list(tx.exec(sa.select(table(StakeholderRow).c.id)))]
+        seats = []
+        for number in range(self.size):
+            name = voter(number)
+            person = tx.save(PersonRow(name=name, language="", zone="", created_at=START)).id
+            tx.add(AccountRow(ref=str(account(name)), person_id=person))
+            seats.append({
+                **_USUAL, "group_id": 1, "person_id": person, "number": number + 2, "name": name, "folded": name,
+                "since": START, "held_since": START,
+                "stakeholder_id": stakeholders[number % len(stakeholders)],
+            })  # fmt: skip
+        if seats:
+            tx.exec(sa.insert(SeatRow), params=seats)
+
+    async def cast_all(self) -> None:
+        """Everybody's ballot, put in by the shortest way."""
+
+        def put(tx: Session) -> None:
+            add_ballots(tx, 1, self.size)
+
+        await self.app.store.write(put, long=True)
+
+    async def says(self, name: str, line: str) -> Answer:
+        """The whole way: request in, durable commit, answer out. Raises AssertionError when refused."""
+        self._count += 1
+        request = Request(
+            id=f"bench {self._count}",
+            who=account(name),
+            where=where(name, MAIN),
+            door=Door.LINE,
+            line=line,
+            known=PlatformFacts(name=name),
+        )
+        answer = await self.app.engine.handle(request)
+        assert isinstance(answer, Reply), answer
+        assert answer.accepted, answer
+        return answer
+
+    async def close_polls(self, after: timedelta = timedelta(days=7)) -> None:
+        """Lets the deadline come: the polls close. What else is due then waits."""
+        self.clock.move(after)
+        async for _ in self.timers("poll expire"):
+            pass
+
+    async def timers(self, *kinds: str) -> AsyncIterator[None]:
+        """Runs those that are due one by one, and those that they set: a large poll is counted in steps."""
+        while due := [
+            timer
+            for priority in Priority
+            for timer in await self.app.jobs.claim_timers(self.clock.now(), {priority: 100_000})
+            if timer.kind in kinds
+        ]:
+            for timer in due:
+                await run_timer(self.app.engine, timer)
+                yield
+
+
+def add_ballots(tx: Session, poll_id: int, size: int) -> None:
+    """One ballot of each member in a poll."""
+    poll = polls.by_id(tx, poll_id)
+    assert poll is not None
+    digest = poll.digests.of_voter(())
+    ballots = [
+        {
+            "poll_id": poll_id, "seat_id": number + 2, "digest": digest, "choice": ("yes", "no", "abstain")[number % 3],
+            "choice_salt": "s" * 23, "reason": "", "reason_salt": "t" * 23, "entered_by": 0, "changed_seq": 0,
+            "unfinished": False,
+            "is_inherited": False,
+        }
+        for number in range(size)
+    ]  # fmt: skip
+    tx.exec(sa.insert(BallotRow), params=ballots)
+
+
+def voter(number: int) -> str:
+    return f"voter{number}"
+
+
+@contextmanager
+def folder() -> Iterator[Path]:
+    with TemporaryDirectory(prefix="convenor-bench-") as name:
+        yield Path(name)

@@ -1,0 +1,123 @@
+"""Who may use which command: what each declares, asked for everybody there can be in a group."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import pytest
+
+from bot.errors import Refusal, Why
+from bot.framework.commands import Command, Right, Scope
+from bot.framework.feature import Call
+from bot.framework.permissions import check_rights
+from bot.framework.signature import spec_of
+from bot.models.interactions import Request
+from storage.session import Session
+from tests.support.harness import World
+
+FREE = {Right.ANYONE}
+SEATED = FREE | {Right.SEATED}
+VOTING = SEATED | {Right.MEMBER}
+FACILITATING = VOTING | {Right.FACILITATOR}
+COORDINATING = FACILITATING | {Right.COORDINATOR}
+MEMBERS_ASK = {"poll open", "call", "meeting open"}
+"""Members may use these, too, while the rules of their group let them ask questions and plan meetings."""
+
+
+ADMINISTERS = {"manage", "group home", "member role", "member list", "member show"}
+"""To free a channel, and to appoint a coordinator among the members."""
+
+
+@pytest.mark.parametrize(
+    ("name", "added", "rights"),
+    [
+        ("stranger", "", FREE),
+        ("observer", "role:observer", SEATED),
+        ("member", "civil society", VOTING),
+        ("facilitator", "civil society role:facilitator", FACILITATING),
+        ("coordinator", "civil society role:coordinator", COORDINATING),
+        ("clerk", "role:facilitator vote:no", FACILITATING),
+        ("secretary", "role:coordinator vote:no", COORDINATING),
+    ],
+)
+async def test_each_command_is_for_whom_it_says(
+    world: World, name: str, added: str, rights: set[Right]
+) -> None:
+    ana, somebody = world.people("ana", name)
+    assert (await ana.says('/group create "Tea"')).ok
+    if added:
+        heard = await ana.says(f"/member add @{name} {added}")
+        assert heard.ok, heard.text
+    may, declared = await allowed(world, somebody.request("/help"), rights)
+    asks = MEMBERS_ASK if Right.MEMBER in rights else set()
+    resigns = {"member role"} if Right.FACILITATOR in rights else set()
+    assert may == declared | asks | resigns
+
+
+async def allowed(world: World, asked: Request, rights: set[Right]) -> tuple[set[str], set[str]]:
+    """The commands that whoever asks may use, and those that are declared for these rights."""
+
+    def look(tx: Session) -> tuple[set[str], set[str]]:
+        call = world.app.engine.call(tx, asked, {})
+        commands = [handler.command for handler in call.registry.commands.values()]
+        return (
+            {command.path for command in commands if _lets(call, command)},
+            {command.path for command in commands if _declared(command, rights)},
+        )
+
+    return await world.reads(look)
+
+
+def _declared(command: type[Command], rights: set[Right]) -> bool:
+    return command.right in rights or (
+        command.scope not in (Scope.GROUP, Scope.OWN) and command.right.of_people
+    )
+
+
+def _lets(call: Call[Session], command: type[Command]) -> bool:
+    try:
+        check_rights(call, spec_of(command), {})
+    except Refusal:
+        return False
+    return True
+
+
+async def test_who_waits_to_be_let_in_may_do_what_anybody_may(world: World) -> None:
+    ana, eve = world.people("ana", "eve")
+    assert (await ana.says('/group create "Tea"')).ok
+    assert (await ana.says("/group set joining:approved")).ok
+    assert "asked to let you in" in (await eve.says("/join civil society")).text
+    may, declared = await allowed(world, eve.request("/help"), FREE)
+    assert may == declared
+    await ana.says('/poll "Tea?"')
+    assert (await eve.says('/object P-1 "Too hot" kind:concern')).ok, "as everybody who reads it"
+    for line in ("/member list", "/vote P-1 yes", '/object P-1 "Too hot"'):
+        assert (await eve.says(line)).text.startswith("A coordinator has not let you in yet."), line
+    assert (await eve.says("/join")).text.startswith("You wait to be let in to Tea.")
+    assert (await eve.says("/join none")).text.startswith("You have left Tea.")
+    assert "Only members can do this." in (await eve.says("/member list")).text
+
+
+async def test_an_administrator_frees_a_channel_and_appoints_a_coordinator(world: World) -> None:
+    ana, boss = world.people("ana", "boss")
+    assert (await ana.says('/group create "Tea"')).ok
+    asked = boss.request("/help")
+    asked = replace(asked, known=replace(asked.known, administrator=True))
+    may, declared = await allowed(world, asked, FREE)
+    assert may == declared | ADMINISTERS
+
+
+async def test_staff_facilitate_and_coordinate_without_a_vote(world: World) -> None:
+    """They are on no roll, in no quorum and in no rotation."""
+    sec, ana, ben = world.people("sec", "ana", "ben")
+    assert (await sec.says('/group create "Tea"')).ok
+    assert (await sec.says("/member role @sec coordinator vote:no")).ok
+    for member in (ana, ben):
+        assert (await member.says("/member join civil society")).ok
+    turns = await sec.says('/rota create "facilitator" "every monday"')
+    assert turns.text.startswith("Started: ")
+    assert "sec" not in turns.text
+    assert "2 people can vote" in (await sec.says('/poll "Tea?"')).text
+    refused = await sec.presses("Yes")
+    assert refused.text == "You have no vote in this group. You can add a comment.\n[1] Add a comment"
+    assert (await sec.presses("Add a comment")).why is Why.INCOMPLETE

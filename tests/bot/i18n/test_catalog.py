@@ -1,0 +1,217 @@
+"""Languages: translations, plural forms, directions, and which language somebody means."""
+
+from __future__ import annotations
+
+import logging
+from datetime import UTC, date, datetime, timedelta
+from pathlib import Path
+
+import pytest
+from babel.messages.catalog import Catalog
+
+from bot.addresses import AccountRef
+from bot.i18n import At, City, Code, Plural, Text, Usual, Words, catalog, listing
+from bot.models.interactions import Reader
+from bot.rendering.formatter import PlainMarkup, write
+from commands.locales.update import updated
+from tests.support.table_cases import each_row
+
+AT = datetime(2026, 12, 1, 14, 0, tzinfo=UTC)
+ENGLISH = Reader("en", "UTC")
+FRENCH = Reader("fr", "Europe/Paris")
+ARABIC = Reader("ar", "Africa/Cairo")
+
+
+def said(words: Words, reader: Reader = ENGLISH) -> str:
+    return write(words, reader, PlainMarkup())
+
+
+@pytest.fixture
+def catalogues(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
+    """A folder of our own for catalogues, instead of the one in `commands`."""
+    monkeypatch.setattr(catalog, "FOLDER", tmp_path)
+    return tmp_path
+
+
+def catalogue(folder: Path, language: str, plural_forms: str, body: str) -> None:
+    file = folder / language / catalog.FILE
+    file.parent.mkdir(parents=True)
+    header = (
+        f"Language: {language}\\n",
+        f"Plural-Forms: {plural_forms}\\n",
+        "Content-Type: text/plain; charset=utf-8\\n",
+    )
+    file.write_text(
+        'msgid ""\nmsgstr ""\n' + "".join(f'"{line}"\n' for line in header) + "\n" + body, "utf-8"
+    )
+
+
+FRENCH_FORMS = "nplurals=2; plural=(n > 1)"
+RUSSIAN_FORMS = (
+    "nplurals=3; plural=(n%10==1 && n%100!=11 ? 0 : n%10>=2 && n%10<=4 && (n%100<10 || n%100>=20) ? 1 : 2)"
+)
+ARABIC_FORMS = (
+    "nplurals=6; plural=(n==0 ? 0 : n==1 ? 1 : n==2 ? 2 : n%100>=3 && n%100<=10 ? 3 : n%100>=11 ? 4 : 5)"
+)
+
+
+def test_in_a_language_from_the_right_it_is_the_other_way_round(catalogues: Path) -> None:
+    catalogue(
+        catalogues, "ar", "nplurals=1; plural=0",
+        'msgid "{who}: {typed}. Try {code}."\nmsgstr "{typed} :{who}. {code} جرّب."\n',
+    )  # fmt: skip
+    text = Text("{who}: {typed}. Try {code}.", who="سلمى", typed="123 نعم", code=Code("/poll show P-1"))
+    assert said(text, ARABIC) == "123 نعم :سلمى. \u2068/poll show P-1\u2069 جرّب."
+    named = Text(
+        "{who}: {typed}. Try {code}.", who=AccountRef("console", "", "ana"), typed="yes", code=Code("1")
+    )
+    assert said(named, ARABIC) == "\u2068yes\u2069 :\u2068@ana\u2069. 1 جرّب."
+    assert said(Text("{both}", both=listing(1, 2)), ARABIC) == "1 و2"
+    assert said(Text("{left}", left=timedelta(days=2)), ARABIC) == "خلال يومين"
+
+
+@pytest.mark.parametrize(
+    ("language", "forms", "body", "expected"),
+    [
+        ("fr", FRENCH_FORMS, ["{n} bulletin", "{n} bulletins"],
+         {0: "0 bulletin", 1: "1 bulletin", 2: "2 bulletins", -1: "-1 bulletin"}),
+        ("ru", RUSSIAN_FORMS, ["{n} бюллетень", "{n} бюллетеня", "{n} бюллетеней"],
+         {1: "1 бюллетень", 3: "3 бюллетеня", 5: "5 бюллетеней", 11: "11 бюллетеней", 21: "21 бюллетень"}),
+        ("ar", ARABIC_FORMS, ["صفر", "واحدة", "ورقتان", "{n} أوراق", "{n} ورقة", "{n} ورقة اقتراع"],
+         {0: "صفر", 1: "واحدة", 2: "ورقتان", 5: "5 أوراق", 11: "11 ورقة", 100: "100 ورقة اقتراع"}),
+        ("ja", "nplurals=1; plural=0", ["{n} 票"], {0: "0 票", 1: "1 票", 7: "7 票"}),
+    ],
+)  # fmt: skip
+def test_plural_forms(
+    catalogues: Path, language: str, forms: str, body: list[str], expected: dict[int, str]
+) -> None:
+    entries = "".join(f'msgstr[{place}] "{form}"\n' for place, form in enumerate(body))
+    catalogue(catalogues, language, forms, f'msgid "{{n}} ballot"\nmsgid_plural "{{n}} ballots"\n{entries}')
+    written = {n: said(Plural("{n} ballot", "{n} ballots", n=n), Reader(language)) for n in expected}
+    assert written == expected
+
+
+def test_english_plurals() -> None:
+    numbers = (0, 1, 2, -1, 1000)
+    written = [said(Plural("{n} ballot of {who}", "{n} ballots of {who}", n=n, who="Ana")) for n in numbers]
+    assert written == [
+        f"{n} of Ana" for n in ("0 ballots", "1 ballot", "2 ballots", "-1 ballots", "1,000 ballots")
+    ]
+
+
+def test_what_is_not_translated_is_english(catalogues: Path) -> None:
+    catalogue(
+        catalogues,
+        "fr",
+        FRENCH_FORMS,
+        'msgid "Yes"\nmsgstr "Oui"\n\n#, fuzzy\nmsgid "No"\nmsgstr "Nom"\n\nmsgid "Maybe"\nmsgstr ""\n',
+    )
+    assert [said(Text(word), FRENCH) for word in ("Yes", "No", "Maybe", "Never")] == [
+        "Oui",
+        "No",
+        "Maybe",
+        "Never",
+    ]
+    assert said(Plural("{n} seat", "{n} seats", n=0), FRENCH) == "0 seats"
+
+
+@pytest.mark.parametrize("wrong", ["{qui} est d’accord", "D’accord", "{who} est d’accord {when}"])
+@pytest.mark.logs_errors("bad_translation")
+def test_a_translation_with_other_placeholders_is_not_used(
+    catalogues: Path, caplog: pytest.LogCaptureFixture, wrong: str
+) -> None:
+    catalogue(catalogues, "fr", FRENCH_FORMS, f'msgid "{{who}} agrees"\nmsgstr "{wrong}"\n')
+    with caplog.at_level(logging.ERROR):
+        assert said(Text("{who} agrees", who="Ana"), FRENCH) == "Ana agrees"
+    assert "wrong placeholders in fr" in caplog.text
+
+
+@each_row(
+    ("typed", "language"),
+    [
+        ("fr", "fr"), ("FR", "fr"), (" fr ", "fr"), ("fr-CA", "fr"), ("fr_CA.UTF-8", "fr"),
+        ("fr-Latn-CA", "fr"), ("French", "fr"), ("français", "fr"), ("Francais", "fr"), ("FRANÇAIS", "fr"),
+        ("en", "en"), ("en-GB", "en"), ("English", "en"), ("anglais", "en"), ("英语", "en"), ("英文", "en"),
+        ("", None), ("tlh", None), ("Klingon", None), ("fr; drop", None), ("../fr", None),
+        ("f" * 100_000, None),
+    ],
+)  # fmt: skip
+def test_languages_as_people_type_them(typed: str, language: str | None) -> None:
+    assert catalog.known_language(typed) == language
+
+
+def test_the_languages_that_we_speak() -> None:
+    assert catalog.languages()[0] == "en"
+    assert {"es", "fr"} < {*catalog.languages()}
+
+
+def test_a_variety_is_written_in_its_language() -> None:
+    assert said(Text("{at}", at=AT), Reader("fr-CA", "UTC")).startswith("mardi")
+    assert said(Text("{at}", at=AT), Reader("tlh", "UTC")).startswith("Tuesday")
+
+
+@pytest.mark.parametrize(
+    ("language", "direction"),
+    [("en", "ltr"), ("fr", "ltr"), ("ar", "rtl"), ("he-IL", "rtl"), ("fa_AF", "rtl")],
+)
+def test_directions(language: str, direction: str) -> None:
+    assert catalog.direction(language) == direction
+
+
+def test_one_english_word_with_two_meanings_has_two_translations(catalogues: Path) -> None:
+    catalogue(
+        catalogues, "fr", FRENCH_FORMS,
+        'msgctxt "page"\nmsgid "Next"\nmsgstr "Suite"\n\nmsgctxt "week"\nmsgid "Next"\nmsgstr "À suivre"\n',
+    )  # fmt: skip
+    both = said(Text("{a}, {b}", a=Text("Next", context="page"), b=Text("Next", context="week")), FRENCH)
+    assert both == "Suite, À suivre"
+
+
+def test_capitals_and_colons_need_no_translation_of_their_own(catalogues: Path) -> None:
+    body = 'msgid "done"\nmsgstr "terminé"\n\nmsgid "{label}:"\nmsgstr "{label}\xa0:"\n'
+    catalogue(catalogues, "fr", FRENCH_FORMS, body)
+    assert [said(Text(text), FRENCH) for text in ("done", "Done", "Done:", "done:")] == [
+        "terminé", "Terminé", "Terminé\xa0:", "done:",
+    ], "the last one is the name of a parameter"  # fmt: skip
+
+
+@pytest.mark.parametrize(
+    ("language", "short", "month", "city"),
+    [
+        ("es", "mar, 8 dic, 12:00", "1 de febrero", "Ciudad de México"),
+        ("pt", "ter., 8 de dez., 12:00", "1 de fevereiro", "Cidade do México"),
+        ("zh", "12月8日周二, 12:00", "2月1日", "墨西哥城"),
+        ("fr", "mar. 8 déc., 12:00", "1er février", "Mexico"),
+    ],
+)
+def test_each_language_has_its_own_dates_and_places(
+    catalogues: Path, language: str, short: str, month: str, city: str
+) -> None:
+    catalogue(catalogues, language, "nplurals=1; plural=0", "")
+    at = datetime(2026, 12, 8, 12, tzinfo=UTC)
+    assert said(Text("{at}", at=At(at)), Reader(language, "UTC", at)) == short
+    assert catalog.day_and_month(date(2026, 2, 1), language) == month
+    assert said(Text("{city}", city=City("America/Mexico_City")), Reader(language)) == city
+
+
+def test_chinese_has_no_blank_between_sentences(catalogues: Path) -> None:
+    catalogue(catalogues, "zh", "nplurals=1; plural=0", 'msgid "Saved."\nmsgstr "已保存。"\n')
+    assert said(Text("{a} {b}", a=Text("Saved."), b=Text("Saved.")), Reader("zh")) == "已保存。已保存。"
+
+
+def test_usual_stakeholder_groups_follow_the_reader() -> None:
+    text = Text("{of}, {other}", of=Usual("Société civile"), other=Usual("Les îles"))
+    assert said(text) == "Civil society, Les îles"
+    assert said(text, FRENCH) == "Société civile, Les îles"
+
+
+def test_arabic_plurals_are_in_the_order_of_the_tools(catalogues: Path) -> None:
+    template = Catalog(fuzzy=False)
+    template.add(("{n} thing", "{n} things"))
+    new = Catalog(locale="ar", fuzzy=False)
+    new.add(("{n} thing", "{n} things"), tuple("abcdef"))
+    file = catalogues / "ar" / catalog.FILE
+    file.parent.mkdir(parents=True)
+    file.write_bytes(updated(new, template))
+    numbers = (0, 1, 2, 3, 11, 100)
+    assert "".join(catalog.translate_plural("{n} thing", "", n, "ar") for n in numbers) == "abcdef"

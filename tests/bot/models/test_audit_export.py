@@ -1,0 +1,158 @@
+"""A record as outsiders have it: whoever forges one, also with all fingerprints computed anew, is found out by what
+people kept."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable
+from datetime import timedelta
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from bot.app.cli import main
+from bot.models import audit_chain, audit_export
+from tests.support.harness import START
+
+SHOWN = (1, 2, 4, 6, 7)
+"""Entries that everybody may read. Of the others there is only the digest."""
+Entries = list[Any]
+
+
+def entry(seq: int, said: str = "") -> dict[str, Any]:
+    at = audit_chain.stamp(START + timedelta(days=seq))
+    return {"seq": seq, "at": at, "said": said or f"no. {seq}", "salt": "x"}
+
+
+def hidden(each: Any) -> str:
+    return each if isinstance(each, str) else audit_chain.digest(audit_chain.canonical(each))
+
+
+def original() -> Entries:
+    return [each if each["seq"] in SHOWN else hidden(each) for each in map(entry, range(1, 9))]
+
+
+def hashes(entries: Entries) -> list[str]:
+    before, found = audit_chain.START, []
+    for each in entries:
+        before = audit_chain.link(before, hidden(each))
+        found.append(before)
+    return found
+
+
+def file(folder: Path, entries: Entries, name: str = "record.json", head: str = "") -> str:
+    """A file whose fingerprint fits, unless another one is given."""
+    path = folder / name
+    path.write_text(
+        json.dumps({"group": "Tea", "fingerprint": head or hashes(entries)[-1], "entries": entries})
+    )
+    return str(path)
+
+
+def renumbered(entries: Entries) -> Entries:
+    return [{**each, "seq": seq} if isinstance(each, dict) else each for seq, each in enumerate(entries, 1)]
+
+
+def changed(entries: Entries) -> Entries:
+    return [*entries[:3], {**entries[3], "said": "another"}, *entries[4:]]
+
+
+FORGED: dict[str, tuple[Callable[[Entries], Entries], str]] = {
+    "changed": (changed, "entry 4"),
+    "left out": (lambda entries: renumbered(entries[:3] + entries[4:]), "entry 4"),
+    "added": (lambda entries: renumbered([*entries[:3], entry(4, "new"), *entries[3:]]), "entry 4"),
+    "swapped": (lambda entries: renumbered([*entries[:5], entries[6], entries[5], entries[7]]), "entry 6"),
+    "another one hidden": (lambda entries: [*entries[:2], "0" * 64, *entries[3:]], "entry 3"),
+    "the end cut off": (lambda entries: entries[:-1], "entry 8 is missing"),
+    "all but the last line gone": (lambda entries: entries[-1:], "entry 1"),
+}
+
+
+@pytest.mark.parametrize("how", FORGED)
+def test_a_forged_record_is_found_out(how: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    entries = original()
+    forge, where = FORGED[how]
+    older, forged = file(tmp_path, entries, "older.json"), file(tmp_path, forge(entries))
+    assert main(["verify", forged]) == 0, "alone, a clever forgery fits together"
+    assert "only a fingerprint tells that you kept" in capsys.readouterr().out
+    assert main(["verify", forged, older]) == 1
+    assert f"Changed: {where}" in capsys.readouterr().out
+    for seen in (f"8-{hashes(entries)[-1]}", hashes(entries)[-1]):
+        assert main(["verify", forged, "--seen", seen]) == 1
+        assert "Changed: " in capsys.readouterr().out
+    careless = file(tmp_path, forge(entries), head=hashes(entries)[-1])
+    assert main(["verify", careless]) == 1, "with the old fingerprint it does not even fit together"
+
+
+def test_what_could_be_read_and_is_hidden_now_is_told(
+    tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
+    entries = original()
+    less = [*entries[:3], hidden(entries[3]), *entries[4:]]
+    older, now = file(tmp_path, entries, "older.json"), file(tmp_path, less)
+    assert main(["verify", now, older]) == 1
+    assert "Changed: entry 4 could be read, and is hidden now." in capsys.readouterr().out
+    assert main(["verify", older, now]) == 0, "more to read is no change"
+
+
+def test_a_record_that_grew_is_unchanged(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    entries = original()
+    older, now = file(tmp_path, entries[:6], "older.json"), file(tmp_path, entries)
+    seen = f"6-{hashes(entries)[5]}"
+    for kept in ([older], ["--seen", seen], ["--seen", f"https://example.org/tea/record#{seen}"]):
+        assert main(["verify", now, *kept]) == 0
+        assert capsys.readouterr().out.startswith("Unchanged since Mon 7 Dec")
+    assert main(["verify", now, "--seen", hashes(entries)[4]]) == 0
+    assert "entries 1 to 5." in capsys.readouterr().out
+    assert main(["verify", now]) == 0
+    assert capsys.readouterr().out.splitlines() == [
+        "8 entries fit together. 5 can be read.",
+        "Whether they were changed, only a fingerprint tells that you kept.",
+        f"The newest one, to keep: 8-{hashes(entries)[-1]}",
+    ]
+
+
+def test_sixteen_signs_are_not_enough(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    now = file(tmp_path, original())
+    assert main(["verify", now, "--seen", hashes(original())[-1][:16]]) == 2
+    assert "all 64 signs" in capsys.readouterr().err
+
+
+HOSTILE = {
+    "nothing": "",
+    "no JSON": "<html>",
+    "cut off": '{"group": "Tea", "fingerprint": "0", "entries": [',
+    "no record": "[]",
+    "nested deeply": '{"group": ' + "[" * 200_000,
+    "an entry nested deeply": '{"group": "", "fingerprint": "", "entries": [' + '{"a":' * 100_000,
+    "not a number": '{"group": "", "fingerprint": "", "entries": [{"seq": 1, "x": NaN}]}',
+    "a broken number": '{"group": "", "fingerprint": "", "entries": [{"seq": 1, "x": 1.5}]}',
+    "a number without end": '{"group": "", "fingerprint": "", "entries": [{"seq": ' + "9" * 9999 + "}]}",
+    "half a letter": '{"group": "", "fingerprint": "", "entries": [{"seq": 1, "x": "\\ud800"}]}',
+    "a name twice": '{"group": "", "fingerprint": "", "entries": [{"seq": 1, "seq": 1}]}',
+    "an odd entry": '{"group": "", "fingerprint": "", "entries": [null]}',
+    "escape codes": '{"group": "", "fingerprint": "", "entries": [{"seq": "\\u001b[2J"}]}',
+    "an odd moment": '{"group": "", "fingerprint": "", "entries": [{"seq": 1, "at": "\\u001b[2J"}]}',
+}
+
+
+@pytest.mark.parametrize("what", HOSTILE)
+def test_a_hostile_file_gets_one_sentence(
+    what: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
+    path = tmp_path / "record.json"
+    path.write_text(HOSTILE[what])
+    assert main(["verify", str(path)]) in (1, 2)
+    said = "".join(capsys.readouterr())
+    assert said.count("\n") == 1
+    assert len(said) < 120
+    assert said.strip().isprintable()
+
+
+def test_what_is_written_is_read() -> None:
+    bodies = [(audit_chain.canonical(entry(seq, 'é "x"\n')), seq != 2) for seq in (1, 2, 3)]
+    head = hashes([json.loads(body) for body, _ in bodies])[-1]
+    record = audit_export.read(audit_export.write('Tea "é"', head, bodies))
+    assert (len(record.digests), sorted(record.moments)) == (3, [1, 3])
+    assert record.newest == audit_export.Fingerprint(head, 3)

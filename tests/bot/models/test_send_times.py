@@ -1,0 +1,84 @@
+"""When notifications are sent: never before now, and never after the deadline."""
+
+from __future__ import annotations
+
+from datetime import UTC, datetime, timedelta
+
+import pytest
+from hypothesis import given
+from hypothesis import strategies as st
+
+from bot.models import delivery_log as rules
+from bot.models.delivery_log import Reason
+from bot.models.notifications import Frequency, Rhythm
+
+RHYTHMS = st.builds(
+    Rhythm,
+    zone=st.sampled_from(
+        ("UTC", "Europe/Paris", "America/Santiago", "Asia/Kathmandu", "Australia/Lord_Howe")
+    ),
+    often=st.sampled_from(Frequency),
+    hour=st.sampled_from((7, 8, 9, 10, 12, 18)),
+    quiet=st.frozensets(st.integers(0, 6)),
+)
+TIMES = st.integers(0, 365 * 48).map(
+    lambda step: datetime(2027, 1, 1, tzinfo=UTC) + step * timedelta(minutes=30)
+)
+SPANS = st.timedeltas(timedelta(seconds=1), timedelta(days=20))
+
+
+def december(day: int, hour: int, minute: int = 0) -> datetime:
+    """Return a time in December 2026, whose 7th is a Monday."""
+    return datetime(2026, 12, day, hour, minute, tzinfo=UTC)
+
+
+@given(RHYTHMS, TIMES, SPANS)
+def test_a_reminder_is_between_now_and_the_deadline(rhythm: Rhythm, now: datetime, left: timedelta) -> None:
+    send_at, _ = rules.get_reminder_time(rhythm, now, now + left)
+    assert now <= send_at < now + left
+    assert send_at == now or (send_at <= now + left - rules.TIME_TO_ACT and rules.is_daytime(rhythm, send_at))
+    assert rules.counts_as_reminder(rhythm, send_at, now + left)
+
+
+@given(RHYTHMS, TIMES, SPANS)
+def test_planning_again_does_not_move_a_reminder(rhythm: Rhythm, now: datetime, left: timedelta) -> None:
+    send_at, _ = rules.get_reminder_time(rhythm, now, now + left)
+    if send_at > now:
+        assert rules.get_reminder_time(rhythm, send_at - datetime.resolution, now + left)[0] == send_at
+
+
+@given(RHYTHMS, TIMES, SPANS, SPANS)
+def test_an_announcement_is_within_the_window_and_before_the_deadline(
+    rhythm: Rhythm, now: datetime, left: timedelta, since_last: timedelta
+) -> None:
+    regular = rules.get_regular_time(rhythm, now, rest_after=now - since_last)
+    assert now < regular[0] < now + rules.NEW_WINDOW
+    assert now <= rules.meet_deadline(rhythm, now, now + left, regular)[0] < now + left
+
+
+@given(RHYTHMS, TIMES, SPANS)
+def test_without_a_deadline_nothing_comes_at_night_or_after_more_than_a_week(
+    rhythm: Rhythm, now: datetime, since_last: timedelta
+) -> None:
+    for rule in (rules.get_urgent_time, rules.get_result_time, rules.get_overdue_repeat_time):
+        send_at, _ = rule(rhythm, now, now - since_last)
+        assert now <= send_at < now + rules.NEW_WINDOW
+        assert rules.is_daytime(rhythm, send_at)
+
+
+@pytest.mark.parametrize(
+    ("often", "now", "deadline", "expected", "reason"),
+    [
+        (Frequency.WEEKLY, december(1, 10), december(11, 12), december(7, 9), Reason.BEFORE_DEADLINE),
+        (Frequency.WEEKLY, december(8, 10), december(11, 12), december(10, 9), Reason.BEFORE_DEADLINE),
+        (Frequency.DAILY, december(1, 10), december(7, 12), december(4, 9), Reason.BEFORE_DEADLINE),
+        (Frequency.DAILY, december(1, 10), december(10, 0), december(8, 9), Reason.BEFORE_DEADLINE),
+        (Frequency.DAILY, december(4, 10), december(7, 12), december(7, 9), Reason.DEADLINE_NEAR),
+        (Frequency.DAILY, december(4, 10), december(7, 10), december(6, 9), Reason.DEADLINE_NEAR),
+        (Frequency.DAILY, december(6, 23), december(7, 10), december(6, 23), Reason.DEADLINE_NEAR),
+    ],
+)
+def test_a_reminder_takes_the_first_time_that_applies(
+    often: Frequency, now: datetime, deadline: datetime, expected: datetime, reason: Reason
+) -> None:
+    assert rules.get_reminder_time(Rhythm("UTC", often), now, deadline) == (expected, reason)

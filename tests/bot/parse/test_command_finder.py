@@ -1,0 +1,223 @@
+"""Which command a line names: in either order, by its path, its short name, or the thing that it is about."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+
+import pytest
+
+from bot.addresses import AccountRef
+from bot.engine.dispatcher import Engine
+from bot.errors import Refusal, Why
+from bot.framework.buttons import short_names
+from bot.framework.commands import Record
+from bot.framework.feature import Feature, Lookup, Registry
+from bot.i18n import Text
+from bot.models.interactions import Door, Reader, Request, Suggestion
+from bot.parse.tokenizer import join_raw
+from bot.rendering.formatter import PlainMarkup, write
+from bot.system import SystemClock, new_key
+from commands import FEATURES
+from storage.session import Session
+from tests.support import sample_feature
+from tests.support.table_cases import each_row
+from tests.tools import score_lines as table
+
+ENGINE: Engine[Session] = Engine(Registry(FEATURES), None, SystemClock(), new_key)  # type: ignore[arg-type]
+"""Reading needs no store."""
+
+
+@each_row(
+    ("typed", "path", "rest"),
+    [
+        ("poll close P-1", "poll close", "P-1"),
+        ("poll P-1 close", "poll close", "P-1"),
+        ("P-1 close", "poll close", "P-1"),
+        ("/wg poll p1 close", "poll close", "p1"),
+        ("action A-3 to @ben", "action assign", "A-3 @ben"),
+        ("action a3 until friday", "action due", "a3 friday"),
+        ("rota T-9 swap @fay", "rota swap", "T-9 @fay"),
+        ("N-5 cancel", "reminder cancel", "N-5"),
+        # A thing without a verb is shown.
+        ("P-1", "poll show", "P-1"),
+        ("poll P-1", "poll show", "P-1"),
+        ("poll P-1 group:Tea", "poll show", "P-1 group:Tea"),
+        ("action A-3", "action show", "A-3"),
+        ("object O-1", "objection show", "O-1"),
+        # An alias may be split by the id.
+        ("outcome P-1 challenge why", "decision challenge", "P-1 why"),
+        ("turn T-1 yes", "rota confirm", "T-1"),
+        ('poll "P-1" close', "poll close", '"P-1"'),
+        ('poll "Q4"', "poll open", '"Q4"'),
+        # A short name before a thing stands for its feature, unless the thing is what it asks for.
+        ("object O-1 answer why", "objection answer", "O-1 why"),
+        ("object answer O-1 why", "objection answer", "O-1 why"),
+        ("object P-2 answer why", "objection raise", "P-2 answer why"),
+        ("object withdraw", "objection withdraw", ""),
+        ("object P-2 withdraw", "objection withdraw", "P-2"),
+        ("object withdraw P-2", "objection withdraw", "P-2"),
+        ("outcome P-1 consensus why", "decision determine", "P-1 consensus why"),
+        ("outcome D-1 appeal what", "decision appeal", "D-1 what"),
+        ("vote P-1 close", "poll vote", "P-1 close"),
+        ("vote close P-1", "poll vote", "close P-1"),
+        ("vote p1", "poll vote", "p1"),
+        ("remind A-3 friday", "reminder add", "A-3 friday"),
+        # Other words for some commands.
+        ("poll cancel P-1 late", "poll withdraw", "P-1 late"),
+        ("poll P-1 cancel late", "poll withdraw", "P-1 late"),
+        ("join none", "member leave", ""),
+        ("join government", "member join", "government"),
+        ("turn yes", "rota confirm", ""),
+        ("manage people", "member list", ""),
+        ("poll create Tea?", "poll open", "Tea?"),
+        # A short name that is a noun, too.
+        ("poll", "poll open", ""),
+        ("poll closes:friday Tea?", "poll open", "closes:friday Tea?"),
+        ("call Tea?", "call", "Tea?"),
+        ("member", "help", "member"),
+        ("rappelle-moi d'appeler", "reminder add", "d'appeler to:me"),
+        ("wg", "me", ""),
+    ],
+)
+def test_the_command_that_a_line_names(typed: str, path: str, rest: str) -> None:
+    found = ENGINE.parser.find_command(typed)
+    assert (found.signature.path, join_raw(found.tokens)) == (path, rest)
+
+
+def _reading(line: str) -> str:
+    """What we make of a line: the command with its values, or what we say."""
+    try:
+        ready = ENGINE.parser.parse(
+            Request(
+                "1", AccountRef("console", "local", "ana"), sample_feature.channel(), Door.LINE, line=line
+            )
+        )
+    except Refusal as refused:
+        return write(refused.text, Reader(), PlainMarkup())
+    return f"{ready.signature.path} {ready.arguments} {ready.missing} {ready.is_exact} {len(ready.errors)}"
+
+
+def test_a_part_is_named_wherever_a_poll_or_a_decision_is() -> None:
+    """In each line that we know: `P-1.35.2` reads as `P-1` does."""
+    examples = [spec.command.example for spec in ENGINE.specs.values() if spec.command.example]
+    lines = [each if isinstance(each, str) else write(each, Reader(), PlainMarkup()) for each in examples]
+    lines += [row.text for row in table.read().lines]
+    named = re.compile(r"\b([PpDd]-?[0-9]+)\b(?!\.)")
+    read = {line: _reading(line) for line in lines if named.search(line)}
+    for line, whole in read.items():
+        assert _reading(named.sub(r"\1.35.2", line)) == named.sub(r"\1.35.2", whole), line
+    about = {
+        spec.path
+        for spec in ENGINE.specs.values()
+        for param in spec.positional
+        if param.required and isinstance(param.kind, Record) and param.kind.kind in ("poll", "decision")
+    }
+    seen = {path for path in about for reading in read.values() if reading.startswith(f"{path} {{")}
+    assert seen == {path for path in about if ENGINE.specs[path].command.right.of_people}
+
+
+def test_what_stands_in_quotes_is_no_verb() -> None:
+    found = ENGINE.parser.find_command('poll "list" group:Tea')
+    assert (found.signature.path, found.tokens[0].value) == ("poll open", "list")
+
+
+@pytest.mark.parametrize(
+    ("typed", "near"),
+    [
+        ("poll shwo P-1", "/poll show"),
+        ("poll P-1 colse", "/poll close"),
+        ("P-1 shwo", "/poll show"),
+        ("poll wihdraw P-1", "/poll withdraw"),
+        ("action lsit", "/action list"),
+        ("vot P-1 yes", "/vote P-1 yes"),
+        ("shwo P-1", "/poll show P-1"),
+        ("wihdraw P-1", "/poll withdraw P-1"),
+        ("memebr list", "/member list"),
+    ],
+)
+def test_a_slip_is_no_text(typed: str, near: str) -> None:
+    with pytest.raises(Refusal) as refused:
+        ENGINE.parser.find_command(typed)
+    assert refused.value.why is Why.UNKNOWN_COMMAND
+    assert near in write(refused.value.text, Reader(), PlainMarkup())
+
+
+@pytest.mark.parametrize(
+    ("line", "verbs"),
+    [
+        ("member frobnicate", "join, add, import"),
+        ("poll P-1 frobnicate", "open, vote, show"),
+        ("poll frobnicate P-1", "open, vote, show"),
+        ("A-1 finished", "add, mediate, list"),
+        ("meeting I can't make it", "open, show"),
+        ("rota who is next", "create, show, next"),
+        ("token frobnicate", "add and revoke"),
+    ],
+)
+def test_an_unknown_verb_lists_the_verbs_of_its_noun(line: str, verbs: str) -> None:
+    assert verbs in _reading(line)
+
+
+def test_an_unknown_noun_lists_the_closest_name_and_the_main_commands() -> None:
+    suggestion, commands = _reading("memebr list").splitlines()
+    assert suggestion == "I do not know /memebr. Do you mean /member list?"
+    assert commands.startswith("The main commands are /action, /away, /call, /help,")
+    assert _reading("xyzzy").splitlines() == ["I do not know /xyzzy.", commands]
+
+
+def swapped(word: str) -> Iterator[str]:
+    """A word with two neighbouring letters in the wrong order: `shwo`."""
+    for place in range(len(word) - 1):
+        if word[place] != word[place + 1]:
+            yield word[:place] + word[place + 1] + word[place] + word[place + 2 :]
+
+
+@each_row("path", [path for path in ENGINE.specs if path.count(" ") == 1])
+def test_a_mistyped_verb_never_runs_and_its_suggestion_works(path: str) -> None:
+    command = ENGINE.specs[path].command
+    example = command.example if isinstance(command.example, str) else command.example.source
+    noun, verb = path.split()
+    if not example.startswith(f"/{path} ") or not command.right.of_people:
+        return
+    for slip in swapped(verb):
+        line = example.replace(f"/{path}", f"/{noun} {slip}")
+        told = _reading(line)
+        if meant := told.partition("Do you mean ")[2].rpartition("?")[0]:
+            assert ENGINE.parser.find_command(meant).signature.path.startswith(noun), told
+        else:  # The slip is too different, or it is the first word of an unquoted text or a search.
+            assert (
+                "The verbs for" in told or "'search'" in told or " False " in told or not told.endswith(" 0")
+            ), line
+
+
+def test_nobody_types_what_only_the_clock_does() -> None:
+    for path, spec in ENGINE.specs.items():
+        if not spec.command.right.of_people:
+            with suppress(Refusal):
+                assert ENGINE.parser.find_command(path).signature is not spec
+
+
+def test_the_twelve_short_names() -> None:
+    assert sorted(short_names(ENGINE.specs.values())) == [
+        "action", "away", "call", "help", "inbox", "join", "manage", "meet", "object", "poll", "remind", "vote",
+    ], "all others have no `short`: people type /wg before them"  # fmt: skip
+
+
+def test_no_name_means_two_commands() -> None:
+    typed = [spec.command for spec in ENGINE.specs.values() if spec.command.right.of_people]
+    names = [name for command in typed for name in {command.path, command.short, *command.also} - {""}]
+    assert len(set(names)) == len(names)
+
+
+def test_a_letter_of_short_ids_belongs_to_one_feature() -> None:
+    cups = Feature[Session](
+        name="cup", about=Text("cups"), records=(Lookup("cup", _nothing, _nothing, letter="p"),)
+    )
+    with pytest.raises(ValueError, match="two features claim 'p'"):
+        Registry((*FEATURES, cups))
+
+
+def _nothing(*_: object) -> Sequence[Suggestion]:
+    return ()

@@ -1,0 +1,314 @@
+"""The properties of docs/grammar.md, for all real commands in all languages."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from html import unescape
+
+import pytest
+from hypothesis import given, settings
+from hypothesis import strategies as st
+
+from adapters.common.html.markup import HtmlMarkup
+from bot.addresses import AccountRef, ChannelRef
+from bot.errors import Refusal
+from bot.framework.commands import Line, Lines, Record, Syntax
+from bot.framework.feature import Registry
+from bot.framework.signature import Param, Spec
+from bot.i18n import Code, Text
+from bot.i18n.catalog import languages
+from bot.i18n.input_words import list_sentence_words, reading_in, spellings, vocabulary
+from bot.models.interactions import Door, Reader, Request
+from bot.parse.lists import parse_list
+from bot.parse.parser import CommandParser, PreparedCommand
+from bot.parse.tokenizer import SEPARATORS, format_line, tokenize
+from bot.rendering.formatter import PlainMarkup, clean, translate_parameters, write
+from commands import FEATURES
+from storage.session import Session
+
+REGISTRY = Registry(FEATURES)
+PARSER = CommandParser(REGISTRY)
+SIGNATURES = [signature for signature in PARSER.signatures.values() if signature.command.right.of_people]
+CHARACTERS = st.characters(categories=("L", "N", "P", "S", "Zs"))
+TEXTS = st.text(CHARACTERS, min_size=1, max_size=12)
+TRICKY_TEXTS = ('"', 'say "no"', "&#34;", "C:\\", "“a” «b»", "due:friday", "'tis", "Р-1", "a;", "，")
+COMMON_WORDS = (
+    "P-1", "A-2", "M-1", '"P-3"', "@ben", "@cleo,", "15:00", "2", "Rome,", "Lima", "budget", '"Tea?"', "“Cake”",
+    "reason:late", 'text:"Why"', "size:big", 'size:"big"', "sure:yes", "https://example.org/a",
+)  # fmt: skip
+LOCAL_WORDS = {
+    "en": "me, and, or, to, by, friday, tomorrow, every monday, 90 min, secret, ranked, yes, no wait, close, due",
+    "fr": "moi, et, ou, de, pour, vendredi, demain, chaque lundi, 90 minutes, oui, non merci, fermer, d'abord",
+    "es": "yo, y, o, que, para, viernes, mañana, cada lunes, 90 minutos, sí, no gracias, cerrar",
+    "pt": "eu, e, ou, de, até, sexta, amanhã, toda segunda, 90 minutos, sim, não obrigado, fechar",
+    "ru": "мне, и, или, что, к, пятница, завтра, каждый понедельник, 90 минут, да, нет спасибо, закрыть",
+    "ar": "أنا, و, أو, أن, بحلول, الجمعة, غدا, كل اثنين, 90 دقيقة, نعم, لا شكرا, إغلاق",
+    "zh": "我, 和, 或, 要, 截止, 周五, 明天, 每周一, 90分钟, 是, 不用 谢谢, 关闭",
+}
+in_each_language = pytest.mark.parametrize("language", languages())
+
+
+def parse(line: str, language: str = "en") -> PreparedCommand[Session]:
+    who, where = AccountRef("console", "local", "ana"), ChannelRef("console", "local", "main")
+    with reading_in(language):
+        return PARSER.parse(Request("1", who, where, Door.LINE, line=line))
+
+
+def draw_line(data: st.DataObject, signature: Spec, language: str) -> str:
+    """Draw the arguments of a line from everyday words and the command's own parameter names."""
+    names = [translate_parameters(f"{param.name}:", language) for param in signature.declared]
+    words = (*COMMON_WORDS, *LOCAL_WORDS.get(language, LOCAL_WORDS["en"]).split(", "), *names[:4])
+    return " ".join(data.draw(st.lists(st.sampled_from(words), max_size=5, unique=True)))
+
+
+def find_parsed(signature: Spec, arguments: str, language: str) -> PreparedCommand[Session] | None:
+    try:
+        prepared = parse(f"{signature.path} {arguments}", language)
+    except Refusal:
+        return None
+    return prepared if prepared.signature is signature else None
+
+
+@in_each_language
+@settings(max_examples=3)
+@given(data=st.data())
+def test_a_printed_command_is_parsed_back(language: str, data: st.DataObject) -> None:
+    texts = data.draw(st.permutations((*TRICKY_TEXTS, *data.draw(st.lists(TEXTS, min_size=5, max_size=5)))))
+    for signature in SIGNATURES:
+        arguments = {name: texts[index % len(texts)] for index, name in enumerate(signature.by_name)}
+        prepared = parse(translate_parameters(format_line(signature.path, arguments), language), language)
+        assert (prepared.signature, prepared.arguments, prepared.is_exact) == (signature, arguments, True)
+
+
+@in_each_language
+@pytest.mark.parametrize("first", TRICKY_TEXTS)
+def test_a_value_that_resembles_a_parameter_is_not_translated(language: str, first: str) -> None:
+    arguments = {"question": first, "text": "&#34; due:friday", "link": "due:friday"}
+    line = translate_parameters(format_line("poll open", arguments), language)
+    assert parse(line, language).arguments == arguments
+
+
+def test_parameters_are_translated_before_markup_escapes_the_quotes() -> None:
+    line = Text("{line}", line=Code(r'/action add text:"\" due:now" “due:then” due:friday'))
+    written = unescape(write(line, Reader("fr"), HtmlMarkup()))
+    assert r'texte:"\" due:now" “due:then” échéance:friday' in written
+
+
+@in_each_language
+@settings(max_examples=500)
+@given(data=st.data())
+def test_no_word_is_lost(language: str, data: st.DataObject) -> None:
+    """Every word is in an argument or is part of the syntax. Otherwise the line is a usage error that keeps it."""
+    signature = data.draw(st.sampled_from(SIGNATURES))
+    line = draw_line(data, signature, language)
+    if (prepared := find_parsed(signature, line, language)) is None:
+        return
+    assert prepared.errors or not prepared.unbound
+    commands = (prepared, *prepared.batch)
+    kept = " ".join((prepared.unbound, *(value for each in commands for value in each.arguments.values())))
+    with reading_in(language):
+        keywords = {*spellings("and"), *(list_sentence_words("to") if signature.command.sentences else ())}
+        keywords |= {*list_sentence_words("by")} if signature.command.sentences else set()
+        for token in tokenize(line):
+            is_name = (param := signature.find_param(token.raw)) and param.name in prepared.arguments
+            word = token.value.strip(SEPARATORS).removeprefix("d'")
+            assert word in kept or is_name or token.raw in keywords or is_range(prepared), (line, token.raw)
+
+
+def is_range(prepared: PreparedCommand[Session]) -> bool:
+    """A date range is stored as two dates, without the word that joins them."""
+    return {"since", "until"} <= prepared.arguments.keys()
+
+
+@in_each_language
+@settings(max_examples=500)
+@given(data=st.data())
+def test_no_text_is_saved_whose_ends_were_not_marked(language: str, data: st.DataObject) -> None:
+    signature = data.draw(st.sampled_from([each for each in SIGNATURES if list_saved_texts(each)]))
+    line = draw_line(data, signature, language)
+    prepared = find_parsed(signature, line, language)
+    if prepared is None or prepared.errors or prepared.needs_form:
+        return
+    with reading_in(language):
+        for param in list_saved_texts(signature):
+            if value := prepared.arguments.get(param.name):
+                assert is_marked(value, line) or is_sentence(prepared, param, line), line
+
+
+def list_saved_texts(signature: Spec) -> Sequence[Param]:
+    return [param for param in signature.params if param.needs_quotes and not signature.command.reads]
+
+
+def is_marked(value: str, line: str) -> bool:
+    tokens = tokenize(line)
+    marked = {token.value for token in tokens if token.is_quoted or token.name}
+    items = parse_list(value)
+    is_list = len(items) > 1 and all(item in marked or " " not in item for item in items)
+    is_person = value.startswith("@") or value in spellings("me")
+    return value in marked or value.rstrip(SEPARATORS) in marked or is_list or is_person
+
+
+def is_sentence(prepared: PreparedCommand[Session], param: Param, line: str) -> bool:
+    """In a sentence, the recipient comes first and a keyword stands next to the text."""
+    keywords = "|".join(map(re.escape, (*list_sentence_words("to"), *list_sentence_words("by"))))
+    text = re.escape(prepared.arguments[param.name])
+    has_keyword = re.search(rf"(?:{keywords}) ?{text}|{text}(?: \S+:\S*)* (?:{keywords})", line)
+    return bool(prepared.signature.command.sentences and has_keyword)
+
+
+def test_only_checked_texts_and_the_name_of_a_new_group_need_no_quotes() -> None:
+    bare = {
+        f"{signature.path} {param.name}"
+        for signature in SIGNATURES
+        for param in signature.params
+        if isinstance(param.kind, Line | Lines) and param.kind.bare
+    }
+    assert bare == {
+        "group create name",
+        "group allow code",
+        "member link code",
+        "member import list",
+        "member invite address",
+        "poll vote choice",
+        "letter post choice",
+        "meeting untopic topic",
+        "meeting retopic topic",
+        "meeting take topic",
+        "glossary add word",
+        "webhook add url",
+    }
+
+
+def test_every_entity_without_a_short_id_is_declared_bare() -> None:
+    for signature in SIGNATURES:
+        for param in signature.positional:
+            if isinstance(param.kind, Record) and param.syntax is Syntax.ID:
+                assert REGISTRY.records[param.kind.kind].letter, f"{signature.path} {param.name}"
+
+
+@in_each_language
+def test_every_example_is_exact(language: str) -> None:
+    for signature in SIGNATURES:
+        example = Text("{line}", line=Code(signature.command.example))
+        line = clean(write(example, Reader(language), PlainMarkup()))
+        prepared = parse(line, language)
+        assert (prepared.signature, prepared.errors, prepared.needs_form) == (signature, (), False), line
+
+
+def test_every_language_has_a_vocabulary_for_these_tests() -> None:
+    assert {*LOCAL_WORDS} == {
+        language for language in languages() if language == "en" or vocabulary(language).table
+    }
+
+
+@pytest.mark.parametrize(
+    ("line", "printed"),
+    [
+        ("/vote yes", "/poll vote choice:yes"),
+        ("/poll P-1 close", "/poll close poll:P-1"),
+        ('/poll close "P-1"', "/poll close poll:P-1"),
+        ("/vote P-1 close", "/poll vote poll:P-1 choice:close"),
+        ("/object P-1 withdraw", "/objection withdraw objection:P-1"),
+        ("/poll “Adopt?” friday secret", "/poll open closes:friday secret:yes question:Adopt?"),
+        ('/poll "Where?" Rome, Lima', '/poll open question:Where? options:"Rome | Lima"'),
+        ('/poll "When?" Monday, Tuesday', '/poll open question:When? options:"Monday | Tuesday"'),
+        ('/poll "Who?" Al, "No one" "in 9 days"', '/poll open closes:"in 9 days" question:Who? options:"Al | No one"'),
+        ('/poll "Who?" "Ann, Bo" "in 9 days"', '/poll open closes:"in 9 days" question:Who? options:"Ann, Bo"'),
+        ('/poll "Tea?" opens monday', "/poll open opens:monday question:Tea?"),
+        ('/comment P-1 "Typo"', "/objection raise kind:comment poll:P-1 text:Typo"),
+        ("/member add @ana civil society", '/member add who:@ana stakeholder:"civil society"'),
+        ("/decision supersede D-1 D-2", "/decision supersede decision:D-1 by:D-2"),
+        ("/group create Tea", "/group create name:Tea"),
+        ("/group create Public Policy zone:UTC", '/group create zone:UTC name:"Public Policy"'),
+        ("/rota create facilitator every monday", '/rota create role:facilitator every:"every monday"'),
+        ('/meet "Budget" friday noon', '/meeting open when:"friday noon" about:Budget'),
+        ('/meet "Monthly" "every first monday 2pm"', '/meeting open when:"every first monday 2pm" about:Monthly'),
+        ("/away 10-20 dec", '/member away since:"10 dec" until:"20 dec"'),
+        ("/remind me to call Ben tomorrow at 3pm", '/reminder add to:me when:"tomorrow at 3pm" text:"call Ben"'),
+        ("/remind me to pay 15 dec", '/reminder add to:me when:"15 dec" text:pay'),
+        ("/remind me to follow up in 2 hours", '/reminder add to:me when:"in 2 hours" text:"follow up"'),
+        ('/remind me friday to "call"', "/reminder add to:me when:friday text:call"),
+        ("/action @ben draft the text by friday", '/action add who:@ben due:friday text:"draft the text"'),
+    ],
+)  # fmt: skip
+def test_exact_lines(line: str, printed: str) -> None:
+    prepared = parse(line)
+    assert format_line(prepared.signature.path, prepared.arguments) == printed
+    assert (prepared.errors, prepared.is_exact) == ((), True)
+
+
+@pytest.mark.parametrize(
+    ("line", "arguments"),
+    [
+        ("/call close", {"question": "close"}),
+        ("/poll Adopt the plan friday", {"question": "Adopt the plan", "closes": "friday"}),
+        ('/poll Keep the "new" plan secret', {"question": 'Keep the "new" plan secret'}),
+        ("/poll cancel my vote sure:yes", {"reason": "my vote", "sure": "yes"}),
+        ("/action edit A-1 5pm", {"action": "A-1", "text": "5pm"}),
+        ("/action edit A-1 text:call Ben", {"action": "A-1", "text": "call Ben"}),
+        ("/action @ben never mind", {"who": "@ben", "text": "never mind"}),
+        ("/action @ben ask @cleo by friday", {"who": "@ben", "text": "ask @cleo", "due": "friday"}),
+        ("/remind everyone to vote friday", {"to": "everyone", "text": "to vote", "when": "friday"}),
+        ("/remind me friday to call, no, monday", {"to": "me", "text": "call, no, monday", "when": "friday"}),
+        ("/remind me to prepare for friday", {"to": "me", "text": "prepare", "when": "for friday"}),
+        ("/remind me to call Tom at 3pm", {"to": "me", "text": "call Tom", "when": "at 3pm"}),
+        ("/remind me to call tomorow 3pm", {"to": "me", "text": "call tomorow", "when": "3pm"}),
+        ('/poll "Tea?" New York, Lima', {"question": "Tea?", "options": "New York | Lima"}),
+        # Words that fit two parameters
+        ('/poll "Tea?" monday to friday', {"question": "Tea?", "every": "monday to friday"}),
+        ('/comment P-1 "Nice" "good"', {"poll": "P-1", "kind": "comment", "text": "Nice", "opinion": "good"}),
+        ('/poll "Tea?" friday, secret', {"question": "Tea?", "options": "friday | secret"}),
+        ('/poll "Tea?" Public, Top secret', {"question": "Tea?", "options": "Public | Top", "secret": "yes"}),
+        ('/poll "Tea?" "Online" "Monday"', {"question": "Tea?", "options": "Online", "closes": "Monday"}),
+        ('/meet "next friday" "monday 9:00"', {"about": "next friday", "when": "monday 9:00"}),
+        (
+            '/meeting edit M-1 friday "Ana is ill"',
+            {"meeting": "M-1", "when": "friday", "about": "Ana is ill"},
+        ),
+        ("/meeting edit 90 minutes", {"when": "90 minutes"}),
+    ],
+)
+def test_inexact_lines(line: str, arguments: dict[str, str]) -> None:
+    prepared = parse(line)
+    assert (prepared.arguments, prepared.errors, prepared.is_exact) == (arguments, (), False)
+
+
+@pytest.mark.parametrize(
+    ("language", "line"),
+    [
+        ("en", "/remind me to call not friday"),
+        ("en", "/remind me to call between 3 and 5pm"),
+        ("en", "/remind me to call in a fortnight from friday"),
+        ("en", "/remind me to read chapter 3 friday"),
+        ("en", "/remind me to buy two tomorrow"),
+        ("en", "/remind me to wait a minute"),
+        ("en", "/remind me tomorrow to call sure:yes"),
+        ("en", "/action @ben draft the text not by friday"),
+        ("en", "/action @ben and Cleo draft the text by friday"),
+        ("en", "/action @ben shorten the talk by 10 minutes"),
+        ("es", "/recuérdame que llame no el viernes"),
+        ("pt", "/lembre-me de ligar não sexta"),
+        ("ru", "/напомни мне что позвонить не в пятницу"),
+        ("ar", "/ذكرني أن أتصل ليس غدا"),
+        ("zh", "/提醒我 要 打电话 不是 周五"),
+    ],
+)
+def test_a_sentence_is_inexact_if_a_word_may_belong_to_its_neighbor(language: str, line: str) -> None:
+    prepared = parse(line, language)
+    assert (prepared.missing, prepared.errors, prepared.is_exact) == ((), (), False)
+
+
+@pytest.mark.parametrize(
+    ("line", "unbound"),
+    [
+        ("/back now", "now"),
+        ("/poll close P-1 on friday", "on friday"),
+        ('/poll "Tea?" deadline:friday', "deadline:friday"),
+        ('/poll "Tea?" from monday closes:friday closes:monday', "closes:monday"),
+        ('/action done A-1 "Sent" thanks', "thanks"),
+    ],
+)
+def test_usage_errors(line: str, unbound: str) -> None:
+    prepared = parse(line)
+    assert (prepared.unbound, len(prepared.errors)) == (unbound, 1)

@@ -1,0 +1,302 @@
+"""From a typed line to the values of a command: positions, names, lists, and all faults together."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import Any
+
+import pytest
+from hypothesis import example, given
+from hypothesis import strategies as st
+
+from bot.addresses import AccountRef
+from bot.blocks import Paragraph
+from bot.engine.dispatcher import Engine
+from bot.errors import Refusal, Why
+from bot.models.interactions import Door, Reader, Reply, Request
+from bot.parse.parser import PreparedCommand
+from bot.parse.tokenizer import quote
+from bot.parse.values import KEY_MARK, check_letters
+from bot.rendering.plain_text import plain_reply
+from bot.system import SystemClock, new_key
+from storage.session import Session
+from tests.support import sample_feature
+from tests.support.strategies import CHARACTERS
+from tests.support.table_cases import each_row
+
+PARAMS = ("title", "notes", "sort", "sides", "with", "until", "spoons", "group", "milk")
+"""Of `/tea brew`, which has one of each kind."""
+ENGINE: Engine[Session] = Engine(sample_feature.REGISTRY, None, SystemClock(), new_key)  # type: ignore[arg-type]
+"""Reading needs no store."""
+
+
+def request(line: str) -> Request:
+    return Request("1", AccountRef("console", "local", "ana"), sample_feature.channel(), Door.LINE, line=line)
+
+
+def prepared(line: str) -> PreparedCommand[Session]:
+    return ENGINE.parser.parse(request(line))
+
+
+def read(asked: Request) -> PreparedCommand[Session] | Refusal:
+    """What came of it; anything else than these is a fault of ours."""
+    try:
+        return ENGINE.parser.parse(asked)
+    except Refusal as refused:
+        return refused
+
+
+def check_words(answer: PreparedCommand[Session] | Refusal) -> None:
+    """Whatever is said can be written down."""
+    for text in (answer.text,) if isinstance(answer, Refusal) else [fault.text for fault in answer.errors]:
+        assert written(text)
+
+
+def written(text: Any) -> str:
+    return plain_reply(Reply((Paragraph(text),)), Reader())
+
+
+def faults(line: str) -> dict[str, str]:
+    """The faults of a line: parameter and words."""
+    return {fault.field: written(fault.text) for fault in prepared(line).errors}
+
+
+def test_required_parameters_stand_by_position_and_the_last_takes_what_remains() -> None:
+    ready = prepared("/tea brew 2 Strong tea for all")
+    assert ready.arguments == {"strength": "2", "title": "Strong tea for all"}
+    assert ready.values == {"strength": 2, "title_": "Strong tea for all"}
+
+
+@pytest.mark.parametrize(
+    "line",
+    [
+        '/tea brew 2 "Strong tea" sort:green',
+        "/tea brew sort:green 2 Strong tea",
+        '/tea brew sort:green title:"Strong tea" strength:2',
+        "/tea brew title:“Strong tea” 2 sort:green",
+        "/tea brew 2 Strong sort:green tea",
+        "tea brew 2 Strong tea sort:green",
+        "/wg tea brew 2 Strong tea sort:green",
+        "/WG Tea BREW 2 Strong tea Sort:green",
+        "  /tea   brew 2\tStrong   tea sort:Green ",
+        "/tea brew 2 Strong tea sort:green notes:",
+    ],
+)
+def test_all_ways_to_say_the_same(line: str) -> None:
+    ready = prepared(line)
+    assert ready.signature.path == "tea brew"
+    assert ready.values == {"strength": 2, "title_": "Strong tea", "sort": sample_feature.Sort.GREEN}
+    assert (ready.missing, ready.errors) == ((), ())
+
+
+@pytest.mark.parametrize(
+    ("typed", "name", "value"),
+    [
+        ("sort:earl-grey", "sort", sample_feature.Sort.EARL_GREY),
+        ('sort:"Earl Grey"', "sort", sample_feature.Sort.EARL_GREY),
+        ("sort:EARL_GREY", "sort", sample_feature.Sort.EARL_GREY),
+        ("milk:yes", "milk", True),
+        ("milk:Non", "milk", False),
+        ("sides:a,b", "sides", ("a", "b")),
+        ("sides:a, b, c", "sides", ("a", "b", "c")),
+        ("sides:a | b, c", "sides", ("a", "b, c")),
+        ('sides:"a, b | c"', "sides", ("a, b", "c")),
+        ('sides:"Scones"', "sides", ("Scones",)),
+        ("spoons:4", "spoons", 4),
+        ("until:friday", "until", "friday"),  # moments, persons and records wait for the database
+        ("with:@ben", "with_", "@ben"),  # the name of a parameter may be a keyword of Python
+        ('notes:"one\ntwo"', "notes", "one\ntwo"),
+        ("group:Tea", "group", "Tea"),
+    ],
+)
+def test_named_values(typed: str, name: str, value: object) -> None:
+    ready = prepared(f"/tea brew 2 Strong {typed}")
+    assert ready.errors == ()
+    assert ready.values == {"strength": 2, "title_": "Strong", name: value}
+
+
+def test_a_list_in_quotes_ends_with_its_quotes() -> None:
+    ready = prepared('/tea brew 2 sides:"Milk," Strong')
+    assert ready.values["sides"] == ("Milk",)
+    assert ready.values["title_"] == "Strong"
+
+
+def test_a_command_without_required_parameters_takes_its_first_by_position() -> None:
+    assert prepared("/tea cup the blue one").values == {"note": "the blue one"}
+
+
+def test_a_pasted_list_keeps_its_lines() -> None:
+    assert prepared("/tea cup one\ntwo\n three").arguments == {"note": "one\ntwo\n three"}
+
+
+def test_a_line_of_text_becomes_one_line() -> None:
+    assert prepared('/tea cup "one\n two\tthree"').values == {"note": "one two three"}
+
+
+def test_what_is_missing_is_named_and_no_fault() -> None:
+    assert prepared("/tea brew").missing == ("strength", "title")
+    assert prepared('/tea brew 2 "  "').missing == ("title",)
+    assert prepared("/tea brew title:x").missing == ("strength",)
+
+
+def test_all_faults_of_a_line_are_told_together() -> None:
+    title = "x" * 41
+    said = faults(f'/tea brew 9 "{title}" spons:"2" sort:pink milk:perhaps sides:a,b,c,d spoons:3')
+    assert set(said) == {"strength", "title", "sort", "milk", "sides", "spoons", ""}
+    assert "from 1 to 5" in said["strength"]
+    assert "41" in said["title"]
+    assert "40" in said["title"]
+    assert "yes" in said["milk"]
+    assert "4 items" in said["sides"]
+    assert "even number" in said["spoons"]
+    assert "spoons:" in said[""]
+
+
+@pytest.mark.parametrize(
+    ("typed", "field", "said"),
+    [
+        ("sort:pink", "sort", "green"),
+        ("strength:two", "strength", "whole number"),
+        ("strength:1e3", "strength", "whole number"),
+        (f"strength:{'9' * 5000}", "strength", "characters"),
+        ("sides:abcdefghijklm", "sides", "10"),
+        ("spoons:many", "spoons", "even number"),
+        (f"with:{'x' * 201}", "with", "200"),
+        (f"until:{'x' * 201}", "until", "200"),
+        (f"group:{'x' * 101}", "group", "100"),
+        ('sort:green sorts:"black"', "", "sort:"),
+        ("sort:green sort:black", "", "twice"),
+    ],
+)
+def test_each_fault_says_what_to_do(typed: str, field: str, said: str) -> None:
+    found = faults(f'/tea brew title:"Strong" {typed}')
+    assert said in found[field]
+
+
+def test_a_word_with_a_colon_that_is_no_parameter_is_a_word() -> None:
+    assert prepared("/tea brew 2 Tea: strong and a:b").values["title_"] == "Tea: strong and a:b"
+    assert prepared("/tea cup https://example.org/a?b").values == {"note": "https://example.org/a?b"}
+
+
+@pytest.mark.parametrize("control", ["\x00", "\x07", "\x1b[31m", "\x7f", "\ud800"])
+@each_row("param", PARAMS)
+def test_control_characters_are_refused_everywhere(control: str, param: str) -> None:
+    said = faults(f'/tea brew strength:2 {param}:"a{control}b"')
+    assert "control characters" in said[param]
+
+
+@pytest.mark.parametrize("end", ["\r\n", "\x0b", "\x85", "\u2028"])
+def test_pasted_lines_end_like_others(end: str) -> None:
+    ready = prepared(f'/tea brew 2 sides:"\ufeffMilk{end}Ice, bro\u00adwn"')
+    assert (ready.values["sides"], ready.errors) == (("Milk", "Ice, brown"), ())
+
+
+@pytest.mark.parametrize("odd", ["\x00", "\ud83d", KEY_MARK])
+def test_what_no_database_keeps_is_refused_at_every_door(odd: str) -> None:
+    asked = request("/tea cup")
+    for wrong in (
+        replace(asked, line=f"/tea cup {odd}"),
+        replace(asked, line="", path="tea cup", given={"note": f"a{odd}"}, door=Door.FORM),
+        replace(asked, line="", path="tea cup", given={odd: "a"}, door=Door.PRESS),
+        replace(asked, line="", draft=odd, door=Door.FORM),
+    ):
+        with pytest.raises(Refusal) as refused:
+            check_letters(wrong)
+        assert refused.value.why is Why.MALFORMED
+    check_letters(replace(asked, line="/tea cup “Thé\n🍵”\t"))
+
+
+def test_what_is_too_long_is_refused_before_it_is_looked_at() -> None:
+    with pytest.raises(Refusal) as refused:
+        prepared("/tea cup " + "x" * 300_000)
+    assert refused.value.why is Why.MALFORMED
+    assert "100000" in faults("/tea cup " + "x" * 100_000)["note"].replace(",", "")
+
+
+# Which command
+
+
+@pytest.mark.parametrize(
+    ("typed", "nearest"),
+    [
+        ("/tea cupp", "/tea cup"),
+        ("/teaa cup", "/tea cup"),
+        ("/tea watsch", "/tea watch"),
+    ],
+)
+def test_an_unknown_command_is_answered_with_the_nearest(typed: str, nearest: str) -> None:
+    with pytest.raises(Refusal) as refused:
+        prepared(typed)
+    assert refused.value.why is Why.UNKNOWN_COMMAND
+    assert nearest in written(refused.value.text)
+
+
+@pytest.mark.parametrize("typed", ["", "/", "/wg", "/xyzzy", "qqq zzz", '""', "/wg wg"])
+def test_what_is_like_nothing_is_not_guessed(typed: str) -> None:
+    with pytest.raises(Refusal) as refused:
+        prepared(typed)
+    assert refused.value.why is Why.UNKNOWN_COMMAND
+    assert "Do you mean" not in written(refused.value.text)
+
+
+def test_commands_of_the_clock_cannot_be_typed() -> None:
+    for line in ("/tea whistle C-1", "/tea rattle C-1", "/wg tea burst C-1"):
+        with pytest.raises(Refusal) as refused:
+            prepared(line)
+        assert refused.value.why is Why.UNKNOWN_COMMAND
+        assert "whistle" not in written(refused.value.text).partition("nearest")[2]
+
+
+def test_commands_of_the_clock_cannot_be_pressed() -> None:
+    asked = Request(
+        "1", AccountRef("console", "local", "ana"), sample_feature.channel(), Door.PRESS, path="tea whistle"
+    )
+    with pytest.raises(Refusal) as refused:
+        ENGINE.parser.parse(asked)
+    assert refused.value.why is Why.UNKNOWN_COMMAND
+
+
+# Whatever is typed
+
+paths = st.sampled_from(sorted(ENGINE.specs))
+names = st.sampled_from([*PARAMS, "strength", "xyz"])
+text = st.text(CHARACTERS, max_size=30) | st.text(
+    st.sampled_from('"“”«»„:|,\\ \n\x00\x1f0123456789aé=@#/-'), max_size=30
+)
+parts = text | st.builds(lambda name, text: f"{name}:{text}", names, text) | text.map(quote)
+
+
+@given(paths, st.lists(parts, max_size=5))
+@example("tea brew", [f'title:"{KEY_MARK}x"'])
+@example("tea brew", ["strength:٣"])
+def test_reading_never_raises_anything_but_a_refusal(path: str, said: list[str]) -> None:
+    check_words(read(request(f"/{path} {' '.join(said)}")))
+
+
+@given(st.text(CHARACTERS, max_size=60))
+def test_no_line_at_all_raises_anything_but_a_refusal(line: str) -> None:
+    check_words(read(request(line)))
+
+
+@given(paths, st.dictionaries(names, text, max_size=5))
+def test_no_form_raises_anything_but_a_refusal(path: str, given_: dict[str, str]) -> None:
+    check_words(read(replace(request(""), door=Door.FORM, path=path, given=given_)))
+
+
+clean = st.text(
+    st.characters(exclude_categories=("Cc", "Cs", "Zl", "Zp"), exclude_characters="\u00ad\u200b\u2060\ufeff"),
+    max_size=19,
+)
+
+
+@given(clean, clean)
+def test_what_is_written_in_quotes_reaches_the_command(before: str, after: str) -> None:
+    title = f"{before}x{after}"
+    assert prepared(f"/tea brew 2 {quote(title)}").values["title_"] == title.strip()
+
+
+@pytest.mark.parametrize(
+    "nothing", ["", "  ", "\N{NO-BREAK SPACE}", "\N{ZERO WIDTH SPACE}", "\N{HANGUL FILLER} "]
+)
+def test_what_cannot_be_seen_is_nothing(nothing: str) -> None:
+    assert prepared(f"/tea brew 2 {quote(nothing)}").missing == ("title",)

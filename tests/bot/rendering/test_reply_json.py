@@ -1,0 +1,207 @@
+"""A stored answer is read back as it was."""
+
+from __future__ import annotations
+
+from datetime import datetime, timedelta, timezone
+from fractions import Fraction
+from typing import get_args
+
+import pytest
+from hypothesis import given, settings
+from hypothesis import strategies as st
+
+from bot.addresses import AccountRef, ChannelRef, MessageRef
+from bot.blocks import (
+    Block,
+    Breakdown,
+    Button,
+    Buttons,
+    Divider,
+    Entry,
+    Facts,
+    Heading,
+    More,
+    Option,
+    Paragraph,
+    Quote,
+    Select,
+    Small,
+    State,
+    Style,
+    Table,
+)
+from bot.errors import Fault, Why
+from bot.i18n import (
+    Arg,
+    At,
+    Bold,
+    City,
+    Code,
+    Date,
+    Day,
+    Deadline,
+    Due,
+    Link,
+    Listing,
+    Plural,
+    Quoted,
+    Text,
+    Usual,
+    When,
+    Words,
+    verbatim,
+)
+from bot.models.interactions import Reply
+from bot.rendering.reply_json import pack_reply, unpack_reply
+from tests.support.strategies import CHARACTERS
+
+TEXT = st.text(CHARACTERS, max_size=20)
+NAMES = st.text("abcn_", min_size=1, max_size=4) | st.just("self") | st.just("source")
+OFFSETS = st.integers(-14 * 60, 14 * 60).map(lambda minutes: timezone(timedelta(minutes=minutes)))
+MOMENTS = st.datetimes(timezones=OFFSETS)
+CARD = MessageRef(ChannelRef("discord", "1", "2"), "3+4")
+PLAIN_ARGS: st.SearchStrategy[Arg] = st.one_of(
+    TEXT,
+    # Half a surrogate pair can be typed on some platforms.
+    st.characters(categories=["Cs", "Cc"]),
+    st.integers(),
+    st.fractions(),
+    MOMENTS,
+    st.timedeltas(),
+    *(MOMENTS.map(kind) for kind in (When, At, Due, Day, Date)),
+    MOMENTS.map(Deadline),
+    st.builds(AccountRef, TEXT, TEXT, TEXT),
+    st.builds(ChannelRef, TEXT, TEXT, TEXT, TEXT),
+    TEXT.map(Code),
+)
+
+
+def texts(args: st.SearchStrategy[Arg]) -> st.SearchStrategy[Words]:
+    named = st.dictionaries(NAMES, args, max_size=3)
+    counted = named.map(lambda args: {name: arg for name, arg in args.items() if name != "n"})
+    return st.one_of(
+        st.builds(lambda source, args: Text(source, **args), TEXT, named),
+        st.builds(
+            lambda one, many, n, args: Plural(one, many, n=n, **args), TEXT, TEXT, st.integers(), counted
+        ),
+    )
+
+
+ARGS: st.SearchStrategy[Arg] = st.recursive(
+    PLAIN_ARGS,
+    lambda args: st.one_of(
+        texts(args),
+        args.map(Bold),
+        args.map(Quoted),
+        args.map(lambda arg: Link(arg, CARD)),
+        st.lists(args, max_size=3).map(tuple).map(Listing),
+    ),
+    max_leaves=6,
+)
+WORDS = texts(ARGS)
+
+
+def tuples(of: st.SearchStrategy[object]) -> st.SearchStrategy[tuple[object, ...]]:
+    return st.lists(of, max_size=3).map(tuple)
+
+
+PRESSED = st.builds(
+    Button, WORDS, TEXT, tuples(st.tuples(TEXT, TEXT)), st.sampled_from(Style), st.none() | WORDS
+)
+OFFERED = st.builds(Option, WORDS, TEXT, st.none() | WORDS)
+PLAIN_BLOCKS: st.SearchStrategy[Block] = st.one_of(
+    st.builds(Heading, WORDS),
+    st.builds(Paragraph, WORDS),
+    st.builds(Small, WORDS, TEXT),
+    st.builds(State, WORDS, WORDS),
+    st.builds(Facts, tuples(st.tuples(WORDS, WORDS))),
+    st.builds(Breakdown, tuples(WORDS), tuples(st.tuples(WORDS, tuples(st.integers())))),
+    st.builds(Table, tuples(WORDS), tuples(tuples(WORDS))),
+    st.builds(Quote, WORDS, st.none() | WORDS),
+    st.builds(Divider),
+    st.builds(Entry, TEXT, WORDS, WORDS, MOMENTS),
+    st.builds(Buttons, tuples(PRESSED)),
+    st.builds(Select, WORDS, TEXT, tuples(st.tuples(TEXT, TEXT)), TEXT, tuples(OFFERED), st.integers()),
+)
+BLOCKS = PLAIN_BLOCKS | st.builds(More, PRESSED, tuples(PLAIN_BLOCKS))
+REPLIES = st.builds(
+    Reply, tuples(BLOCKS), st.none() | st.sampled_from(Why), tuples(st.builds(Fault, TEXT, WORDS))
+)
+
+
+def kinds(value: object) -> object:
+    """The types that a value is made of: 1 and True are equal, and so are two marks with one meaning."""
+    if isinstance(value, tuple | list):
+        return [kinds(item) for item in value]
+    if isinstance(value, Text | Plural):
+        return type(value), {name: kinds(arg) for name, arg in value.args.items()}
+    slots = getattr(value, "__slots__", ()) if type(value).__module__.startswith("bot.") else ()
+    return type(value), [kinds(getattr(value, slot)) for slot in slots]
+
+
+def test_every_kind_of_block_and_argument_is_tried() -> None:
+    """The strategies above are the whole unions: a new member has to be added there."""
+    blocks = (
+        Heading,
+        Paragraph,
+        Small,
+        State,
+        Facts,
+        Breakdown,
+        Table,
+        Quote,
+        More,
+        Entry,
+        Divider,
+        Buttons,
+        Select,
+    )
+    assert set(blocks) == set(get_args(Block))
+    args = (str, int, Fraction, datetime, timedelta, When, At, Due, Day, Date, Deadline, AccountRef, ChannelRef, Code,
+            Bold, Link, Text, Plural, Listing, City, Usual, Quoted)  # fmt: skip
+    assert set(args) == set(get_args(Arg))
+
+
+@settings(max_examples=20)
+@given(REPLIES)
+def test_a_reply_comes_back_exactly(reply: Reply) -> None:
+    packed = pack_reply(reply)
+    back = unpack_reply(packed)
+    assert back == reply
+    assert pack_reply(back) == packed
+    assert kinds(back.blocks) == kinds(reply.blocks)
+    assert packed.isascii()
+
+
+def test_an_accepted_answer_is_short() -> None:
+    reply = Reply((Paragraph(Text("Voted {choice} on {poll}.", choice="yes", poll=Code("P-1"))),))
+    text = '["t","Voted {choice} on {poll}.",{"choice":"yes","poll":["c","P-1"]}]'
+    assert pack_reply(reply) == f'[["",["p",{text}]],null,[""]]'
+
+
+@pytest.mark.parametrize("name", ["self", "source", "n", "args", "one"])
+def test_an_argument_may_have_any_name(name: str) -> None:
+    reply = Reply((Paragraph(Text("{" + name + "}", **{name: verbatim("x")})),))
+    assert unpack_reply(pack_reply(reply)) == reply
+
+
+@pytest.mark.parametrize(
+    "packed",
+    [
+        "",
+        "null",
+        "7",
+        "[]",
+        "{}",
+        '"x"',
+        '[[""],null]',
+        '[[""],"no_such_reason",[""]]',
+        '[["",["p"]],null,[""]]',
+        '[["",["?",["t","x",{}]]],null,[""]]',
+        '[["",["p",["t","x",7]]],null,[""]]',
+        '[["",["p",["t","{a}",{"a":["moment","noon"]}]]],null,[""]]',
+    ],
+)
+def test_what_was_not_packed_here_is_refused(packed: str) -> None:
+    with pytest.raises(ValueError):
+        unpack_reply(packed)

@@ -1,0 +1,78 @@
+"""The one message a day, and the post for those whom no private message reaches."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+from typing import Any
+
+from bot.blocks import Button
+from bot.framework.commands import Need
+from bot.i18n import Bold, Day, Due, Text, When
+from bot.models.notifications import Rhythm, invitation
+from commands.general.account.views import inbox as views
+from tests.support import expected_views
+from tests.support.expected_views import as_in_book
+from tests.support.harness import START
+
+GROUP = "WSIS Follow-up"
+LATE, SOON, MONDAY = START - timedelta(days=4), START + timedelta(days=1, hours=3), START + timedelta(days=6)
+VALUES: dict[str, Any] = {
+    "question": "Send the draft report to the board?",
+    "text2": "Book the room in Nairobi",
+    "soon": "Wed 2 Dec, 12:00",
+    "late": "Fri 27 Nov",
+    "starts": "Mon 7 Dec",
+    "group": GROUP,
+}
+
+
+def buttons(path: str, key: str, *labels: str) -> tuple[Button, ...]:
+    return tuple(
+        Button(Text("{label}", label=label), path, (("group", "1"), ("thing", key))) for label in labels
+    )
+
+
+POLL = Need(
+    Text("{question} Closes {soon}.", question=Bold(VALUES["question"]), soon=When(SOON)),
+    buttons("poll vote", "p", "Yes", "No", "Abstain"),
+    due=SOON,
+    page="P-1",
+)
+ACTION = Need(
+    Text("{action} was due {late}.", action=Bold(VALUES["text2"]), late=Due(LATE)),
+    buttons("action done", "a", "Mark as done", "More time"),
+    due=LATE,
+    page="A-1",
+)
+TURN = Need(
+    Text("{text}", text=Bold(Text("Can you facilitate from {day}?", day=Day(MONDAY)))),
+    buttons("rota confirm", "t", "Yes, I can", "No, ask the next"),
+    due=MONDAY,
+    page="T-1",
+)
+
+
+def test_three_things_stand_in_one_message() -> None:
+    as_in_book("daily", views.daily([POLL, ACTION, TURN], GROUP, has_foot=True), **VALUES)
+
+
+def test_one_thing_needs_no_heading() -> None:
+    assert (
+        expected_views.written(views.daily([ACTION], GROUP, has_foot=True))[0]
+        == "**Book the room in Nairobi** was due Fri 27 Nov."
+    )
+    assert views.push([ACTION]) is None
+
+
+def test_five_things_have_buttons_and_the_others_are_named() -> None:
+    lines = expected_views.written(views.daily([POLL] * 7, GROUP, has_foot=True))
+    assert lines[0] == "# 7 things wait for you"
+    assert (lines.count(lines[1]), lines.count(lines[2])) == (7, 5)
+    assert lines[-3:] == ["[Open inbox]", f"-# {GROUP}", "[Settings]"]
+
+
+def test_who_has_voted_on_discord_is_asked_for_messages_first() -> None:
+    assert expected_views.written(invitation(Rhythm("Africa/Nairobi"))) == [
+        "Do you want one message a day, at 9:00 in Nairobi, when something waits for you?",
+        "[Yes, message me] [Other time] [No]",
+    ]

@@ -1,0 +1,254 @@
+"""A group may have several channels: polls and results appear in each of them."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import pytest
+
+from adapters.console.gateway import Recorder
+from adapters.console.simulation import account
+from bot.addresses import ChannelRef, MessageRef
+from bot.errors import GatewayError, Hindrance, Why
+from bot.models.interactions import Form, PlatformFacts, View
+from bot.models.member_sync import Sighting
+from storage.engine.dead_letters import LOST
+from storage.engine.job_queue import StoredJobs
+from tests.support.harness import World, text_of
+
+
+class Closed(Recorder):
+    """A platform on which nothing can be posted in the channel `annex`."""
+
+    hindrance: Hindrance | None = None
+    mended = False
+    edits = True
+
+    async def post(self, channel: ChannelRef, view: View) -> MessageRef:
+        if channel.channel == "annex" and not self.mended:
+            raise GatewayError("not in the channel", permanent=True, hindrance=self.hindrance)
+        return await super().post(channel, view)
+
+    async def edit(self, message: MessageRef, view: View) -> MessageRef:
+        if not self.edits:
+            raise GatewayError("the time for edits is over", permanent=True)
+        return await super().edit(message, view)
+
+
+async def test_a_new_channel_shows_the_polls_that_are_open(world: World) -> None:
+    ana, ben = world.people("ana", "ben")
+    await ana.says('/group create "Tea"')
+    await ana.says('/poll open "Green tea?" closes:"in 2 days"')
+    await ana.says('/poll open "Over soon?" closes:"in 1 hour"')
+    await world.passes(hours=2)
+
+    added = await ana.says("/group home add group:Tea", "#annex")
+    assert added.text == "Added: this channel. Polls of Tea appear here, too."
+    cards = [post.text for post in added.step.posts if post.channel == "#annex"]
+    assert any(card.startswith("Tea\nVote now\nGreen tea?") for card in cards)
+    assert any("Green tea?" in card for card in cards)
+    assert not any("Over soon?" in card for card in cards)
+    assert (await ben.says("/join government", "#annex")).ok
+    assert (await ana.says("/group home add", "#annex")).why is Why.CONFLICT, "it is one already"
+
+
+async def test_a_second_group_does_not_take_the_time_zone_of_the_first(world: World) -> None:
+    ana = world.person("ana")
+    await ana.says('/group create "Tea" zone:Nairobi')
+    begun = await ana.says('/group create "Coffee"', "#annex")
+    assert "Time zone: UTC" in begun.text
+
+
+@pytest.mark.parametrize(
+    ("hindrance", "words", "can_help"),
+    [
+        (None, "I cannot post in #annex: not in the channel.", True),
+        (Hindrance.SHUT_OUT, "I may not write in #annex. Allow Convenor to send messages there", True),
+        (Hindrance.LOCKED, "A post in #annex is locked. Unlock it", True),
+        (Hindrance.BLOCKED, "Console blocked my message in #annex: “not in the channel”.", True),
+        (Hindrance.DELETED, "Somebody deleted a message of mine in #annex.", True),
+        (Hindrance.DOUBTFUL, "Did my message arrive in #annex?", True),
+        (Hindrance.ARCHIVED, "#annex is archived. Unarchive it, and my message comes by itself.", False),
+        (Hindrance.NO_CHANNEL, "#annex no longer exists.", False),
+        (Hindrance.POSTS_ONLY, "#annex is a forum, which takes no messages.", False),
+        (Hindrance.UNFIT, "Console does not take my message in #annex: “not in the channel”.", False),
+    ],
+)
+@pytest.mark.logs_errors("message_failed")
+async def test_what_cannot_be_posted_is_told_to_the_coordinator(
+    world: World, hindrance: Hindrance | None, words: str, can_help: bool
+) -> None:
+    closed = world.stage.recorder = Closed()
+    closed.hindrance = hindrance
+    await world.restarts()
+    ana, ben = world.people("ana", "ben")
+    await ana.says('/group create "Tea"')
+    await ben.says("/join civil")
+    await ana.says("/group home add group:Tea", "#annex")
+
+    told = (await ana.says("/inbox")).text
+    assert words in told
+    assert ("Remove this channel" in told) is (hindrance in LOST)
+    assert "annex" not in (await ben.says("/inbox")).text
+    assert (await ben.says("/group resend")).why is Why.NOT_ALLOWED
+    assert ("Post again" in told) is can_help
+    if not can_help:
+        assert words in (await ana.says("/group resend")).text
+        closed.mended = True
+        assert bool((await world.passes(hours=1)).posts) is ("comes by itself" in words)
+        return
+    assert (await ana.presses("Post again")).text == "I try to post 1 message again."
+    assert words in (await ana.says("/inbox")).text, "still closed"
+
+    closed.mended = True
+    again = await ana.presses("Post again")
+    assert "Tea decides here" in again.post("#annex")
+    assert "annex" not in (await ana.says("/inbox")).text
+
+
+async def test_what_nobody_mends_is_forgotten_in_the_end(world: World) -> None:
+    world.stage.recorder = Closed()
+    await world.restarts()
+    (ana,) = world.people("ana")
+    await ana.says('/group create "Tea"')
+    await ana.says("/group home add group:Tea", "#annex")
+    for days, told in ((59, True), (2, False)):
+        await world.passes(days=days)
+        await StoredJobs(world.app.store).purge_expired(world.now)
+        assert ("I cannot post" in (await ana.says("/inbox")).text) is told
+
+
+async def test_a_channel_is_removed_from_elsewhere_and_the_last_one_stays(world: World) -> None:
+    ana, ben = world.people("ana", "ben")
+    await ana.says('/group create "Tea"')
+    await ben.says("/join civil")
+    await ana.says("/group home add group:Tea", "#annex")
+    assert "#annex (Console) and #main (Console)" in (await ana.says("/manage channels")).text
+    assert await ana.wonders("group home", "home", "#ann") == ["annex"]
+    assert await ben.wonders("group home", "home", "") == []
+    unknown = await ana.says("/group home remove home:#attic")
+    assert unknown.why is Why.NOT_FOUND
+    assert "#annex (Console) and #main (Console)" in unknown.text
+    assert (await ben.says("/group home remove home:#annex")).why is Why.NOT_ALLOWED
+    removed = await ana.whispers("/group home remove home:#annex group:Tea")
+    assert removed.text == "Removed: #annex (Console)"
+    last = await ana.whispers("/group home remove home:main group:Tea")
+    assert last.text == "This is the only channel of Tea. Add another one first."
+
+
+async def test_a_channel_removed_by_mistake_comes_back(world: World) -> None:
+    ana = world.person("ana")
+    await ana.says('/group create "Tea"')
+    assert (await ana.says("/group home add", "#annex")).why is Why.NOT_FOUND
+    await ana.presses("Start a group")
+    assert (await ana.presses("Add it to Tea")).ok
+    assert (await ana.says("/group home remove", "#annex")).ok
+    assert "Added: this channel." in (await ana.presses("Undo")).text
+
+
+async def test_a_channel_that_is_gone_is_removed_by_a_button(world: World) -> None:
+    closed = world.stage.recorder = Closed()
+    closed.hindrance = Hindrance.NO_CHANNEL
+    await world.restarts()
+    (ana,) = world.people("ana")
+    await ana.says('/group create "Tea"', "#annex")
+    assert "Remove this channel" not in (await ana.whispers("/inbox")).text, "it is the only one"
+    await ana.says("/group home add group:Tea")
+    await ana.whispers("/inbox")
+    assert (await ana.presses("Remove this channel")).text == "Removed: #annex (Console)"
+    assert "annex" not in (await ana.whispers("/inbox")).text
+    assert (await ana.presses("Remove this channel")).why is Why.NOT_FOUND, "pressed again"
+
+
+async def test_a_forum_or_a_channel_closed_to_us(world: World) -> None:
+    (ana,) = world.people("ana")
+    await ana.says('/group create "Tea"')
+    for line in ('/group create "Coffee"', "/group home add group:Tea"):
+        asked = ana.request(line, "#forum")
+        answer = await world.sends(replace(asked, known=replace(asked.known, takes_no_messages=True)))
+        assert "A forum takes no messages of its own." in text_of(answer)
+        asked = ana.request(line, "#closed")
+        answer = await world.sends(replace(asked, known=replace(asked.known, lacks="Send Messages")))
+        if line.startswith("/group create"):
+            assert "I cannot write in this channel yet. Allow me: Send Messages." in text_of(answer)
+
+
+async def test_a_workspace_that_an_organisation_takes_in_keeps_its_groups(world: World) -> None:
+    (ana,) = world.people("ana")
+    await ana.says('/group create "Tea" rules:majority')
+    await world.app.store.write(lambda tx: tx.take_in("console", "local", "everywhere"))
+    asked = ana.request("/join")
+    there = replace(
+        asked, who=replace(account("ana"), space="everywhere"), where=replace(asked.where, space="everywhere")
+    )
+    assert "You are already a member." in text_of(await world.sends(there))
+
+
+async def test_a_card_that_could_only_be_posted_late_can_get_more_time(world: World) -> None:
+    world.stage.recorder = there = Closed()
+    there.hindrance, there.mended = Hindrance.SHUT_OUT, True
+    await world.restarts()
+    ana, ben = world.people("ana", "ben")
+    await ana.says('/group create "Tea"', "#annex")
+    await ben.says("/join civil", "#annex")
+    there.mended = False
+    asked = await ana.says('/poll "Adopt?" closes:"in 10 hours"', "#annex")
+    assert all(post.edited for post in asked.step.posts), "only the page of the group"
+    await world.passes(hours=7)
+    there.mended = True
+    heard = await world.passes(hours=1)
+    assert "Adopt?" in heard.post("#annex")
+    (told,) = heard.told("ana")
+    assert "Adopt? closes Tue 1 Dec, 19:00 (in 144 minutes)." in told
+    assert not heard.told("ben")
+    await ana.presses("More time")
+    assert isinstance(world.answer, Form)
+    assert (await ana.fills(world.answer, "#annex", until="in 3 days", reason="It came late.")).ok
+    assert "More time" not in (await ana.whispers("/inbox")).text
+
+
+async def test_the_page_of_a_group_that_cannot_be_edited_is_posted_anew(world: World) -> None:
+    world.stage.recorder = there = Closed()
+    await world.restarts()
+    ana = world.person("ana")
+    await ana.says('/group create "Tea"')
+    there.edits = False
+    await ana.says('/action add "Minutes"')
+    pages = [each for each in there.messages.values() if each.text.startswith("Tea\n")]
+    assert ["Minutes" in page.text for page in pages] == [True]
+
+
+async def test_a_channel_in_which_we_are_not_keeps_nobody_in_the_group(world: World) -> None:
+    world.stage.recorder = there = Closed()
+    there.hindrance = Hindrance.SHUT_OUT
+    await world.restarts()
+    ana, ben = world.people("ana", "ben")
+    await ana.says('/group create "Tea"')
+    await ben.says("/join civil")
+    await ana.says("/group home add group:Tea", "#annex")
+    left = replace(
+        world.stage.callers.tells("ben"), where=ana.request("").where,
+        known=PlatformFacts(sighting=Sighting(account("ben"), here=False)),
+    )  # fmt: skip
+    await world.sends(left)
+    assert "1 member left the channel: ben." in (await ana.whispers("/inbox")).text
+
+
+async def test_after_our_silence_the_week_leads_to_all_decisions(world: World) -> None:
+    world.stage.recorder = there = Closed()
+    there.hindrance, there.mended = Hindrance.SHUT_OUT, True
+    await world.restarts()
+    ana, ben = world.people("ana", "ben")
+    await ana.says('/group create "Tea" rules:majority', "#annex")
+    await ben.says("/join", "#annex")
+    there.mended = False
+    for number in range(1, 6):
+        await ana.says(f'/poll "Adopt {number}?" closes:"in 3 days"', "#annex")
+        for each in (ana, ben):
+            assert (await each.says(f"/vote P-{number} yes", "#annex")).ok
+    await world.passes(days=7)
+    there.mended = True
+    posts = [post.text for post in (await world.passes(hours=2)).step.posts if post.channel == "#annex"]
+    assert sum(post.count("Passed:") for post in posts) == 5
+    listed = (await ana.presses("Decisions")).text
+    assert all(f"Adopt {number}?" in listed for number in range(1, 6))

@@ -1,0 +1,260 @@
+"""Substitutes: asked, accepted, and voting where the other is away or steps aside."""
+
+from __future__ import annotations
+
+import pytest
+
+from bot.errors import Why
+from tests.support.harness import Actor, World
+from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, entries, facts, seated
+from tests.support.snapshot import played_once
+
+SURE = "sure:yes"
+
+
+@played_once
+async def with_eve(world: World, *, agreed: bool = True) -> list[Actor]:
+    """Ana, Ben and Eve, who watches, sit for government, and Dan for civil society. Eve is Ben's alternate."""
+    ana, ben, dan = await seated(world, ana=GOVERNMENT, ben=GOVERNMENT, dan=CIVIL)
+    eve = world.person("eve")
+    assert (await eve.says("/member join government role:observer")).ok
+    if agreed:
+        assert (await ben.says("/member alternate @eve")).ok
+        assert (await eve.says("/member alternate @ben change:accept")).ok
+    return [ana, ben, dan, eve]
+
+
+# Asking and answering
+
+
+async def test_asked_and_accepted(world: World) -> None:
+    _, ben, _, eve = await with_eve(world, agreed=False)
+    assert (await ben.says("/member alternate @eve")).text == "eve is asked to be your substitute."
+    assert "ben asks you to vote for them in Tea when they cannot." in (await eve.whispers("/inbox")).text
+    await world.restarts()
+    assert (await eve.presses("Accept")).ok
+    assert "Substitute: eve" in (await ben.says("/member show")).text
+    assert "asks you" not in (await eve.whispers("/inbox")).text
+    assert (await entries(world, "#2"))[-2:] == ["member.alternate_asked", "member.alternate_accepted"]
+    assert await facts(world, "member.alternate_accepted") == [{"participant": 2, "alternate": 4}]
+
+
+async def test_declined_and_asked_again(world: World) -> None:
+    _, ben, _, eve = await with_eve(world, agreed=False)
+    await ben.says("/member alternate @eve")
+    await eve.whispers("/inbox")
+    assert (await eve.presses("Decline")).ok
+    assert "Substitute: none" in (await ben.says("/member show")).text
+    assert (await eve.says("/member alternate @ben change:accept")).why is Why.NOT_FOUND
+    assert (await ben.says("/member alternate @eve")).ok
+
+
+@pytest.mark.parametrize("ends", ["ben", "eve"])
+async def test_either_of_them_ends_it(world: World, ends: str) -> None:
+    _, ben, _, eve = await with_eve(world)
+    actor, other = (ben, eve) if ends == "ben" else (eve, ben)
+    ended = await actor.says(f"/member alternate @{other.name} change:end")
+    assert ended.ok
+    assert "Substitute: none" in (await ben.says("/member show")).text
+    assert (await entries(world))[-1] == "member.alternate_ended"
+    assert (await actor.says(f"/member alternate @{other.name} change:end")).why is Why.NOT_FOUND
+
+
+async def test_who_cannot_stand_in(world: World) -> None:
+    await with_eve(world)
+    await world.person("gus").says("/member join government role:observer")
+    before = await entries(world)
+    for who, line, why, says in [
+        ("ben", "/member alternate @ben", Why.MALFORMED, "That is you"),
+        ("ben", "/member alternate @ana", Why.MALFORMED, "a vote of their own"),
+        ("ben", "/member alternate @dan", Why.MALFORMED, "another stakeholder group"),
+        ("ben", "/member alternate @zoe", Why.NOT_FOUND, "zoe"),
+        ("ben", "/member alternate @eve", Why.CONFLICT, "is your substitute already"),
+        ("ben", "/member alternate @gus", Why.CONFLICT, "is your substitute already"),
+        ("ana", "/member alternate @eve", Why.MALFORMED, "is the substitute of ben already"),
+        ("eve", "/member alternate @gus", Why.CONFLICT, "You watch"),
+        ("eve", "/member alternate @ben change:accept", Why.CONFLICT, "already"),
+        ("eve", "/member alternate @ana change:accept", Why.NOT_FOUND, "has not asked you"),
+        ("gus", "/member alternate @ben change:decline", Why.NOT_FOUND, "has not asked you"),
+        ("zoe", "/member alternate @ben", Why.NOT_ALLOWED, "Only members can do this. "),
+    ]:
+        refused = await world.person(who).says(line)
+        assert refused.why is why, line
+        assert says in refused.text
+        assert await entries(world) == before
+
+
+async def test_one_person_stands_in_for_one(world: World) -> None:
+    ana, ben, _, eve = await with_eve(world, agreed=False)
+    await ana.says("/member alternate @eve")
+    await ben.says("/member alternate @eve")
+    assert (await eve.says("/member alternate @ana change:accept")).ok
+    refused = await eve.says("/member alternate @ben change:accept")
+    assert refused.why is Why.CONFLICT
+    assert "nobody votes for two" in refused.text
+
+
+async def test_who_has_a_vote_by_now_cannot_accept(world: World) -> None:
+    _, ben, _, eve = await with_eve(world, agreed=False)
+    await ben.says("/member alternate @eve")
+    await eve.says("/member join government role:member")
+    refused = await eve.says("/member alternate @ben change:accept")
+    assert refused.why is Why.CONFLICT
+    assert "Nobody votes twice" in refused.text
+
+
+async def test_who_left_is_nobodys_alternate(world: World) -> None:
+    _, ben, _, eve = await with_eve(world)
+    await world.person("gus").says("/member join government role:observer")
+    await eve.says("/member leave")
+    assert "Substitute: none" in (await ben.says("/member show")).text
+    assert (await ben.says("/member alternate @gus")).ok
+    assert (await world.person("gus").says("/member alternate @ben change:accept")).ok
+    assert "Substitute: gus" in (await ben.says("/member show")).text
+
+
+# Voting for them
+
+
+async def test_a_substitute_takes_the_place_of_who_steps_aside(world: World) -> None:
+    ana, ben, dan, eve = await with_eve(world)
+    await ana.says('/poll open "Buy tea?" closes:"in 3 days"')
+    await ben.says("/poll vote P-1 no")
+    assert (await eve.says("/poll vote P-1 yes")).why is Why.NOT_ALLOWED
+    assert (await ben.says(f"/poll recuse P-1 {SURE}")).ok
+    assert await facts(world, "poll.recused") == [
+        {
+            "participant": 2,
+            "alternate": 4,
+            "roll": {"stakeholder": GOVERNMENT, "seats": 2, "available": 2},
+        }
+    ]
+    await world.restarts()
+    assert "You vote for ben." in (await eve.whispers("/inbox")).text
+    assert (await eve.says("/poll vote P-1 yes")).ok
+    assert (await ben.says("/poll vote P-1 no")).why is Why.NOT_ALLOWED
+    for actor in (ana, dan):
+        await actor.says("/poll vote P-1 yes")
+    assert "Yes: 3" in (await ana.says("/poll close P-1")).outcome()
+
+
+async def test_who_was_asked_after_the_opening_does_not_vote(world: World) -> None:
+    """Nobody picks who casts the vote that they give up."""
+    ana, ben, _, eve = await with_eve(world, agreed=False)
+    await ana.says('/poll open "Buy tea?" closes:"in 3 days"')
+    await world.passes(minutes=1)
+    await ben.says("/member alternate @eve")
+    await eve.says("/member alternate @ben change:accept")
+    await ben.says(f"/poll recuse P-1 {SURE}")
+    assert (await eve.says("/poll vote P-1 yes")).why is Why.NOT_ALLOWED
+
+
+async def away(actor: Actor) -> None:
+    assert (await actor.says("/member away since:2026-11-30 until:2026-12-31")).ok
+
+
+async def test_a_substitute_votes_while_the_other_is_away(world: World) -> None:
+    ana, ben, dan, eve = await with_eve(world)
+    await away(ben)
+    opened = await ana.says('/poll open "Buy tea?" closes:"in 3 days"')
+    assert "3 people can vote" in opened.text
+    (opening,) = await facts(world, "poll.opened")
+    assert opening["substitutes"] == [{"participant": 4, "for": 2}]
+    assert {"stakeholder": GOVERNMENT, "participants": [1, 4]} in opening["roll"]  # type: ignore[operator]
+    for actor in (ana, dan, eve):
+        assert (await actor.says("/poll vote P-1 yes")).ok
+
+
+@pytest.mark.parametrize("line", ["/member away since:2026-12-02 until:2026-12-02", "/member away tomorrow"])
+async def test_who_is_away_for_a_part_votes_alone(world: World, line: str) -> None:
+    ana, ben, _, eve = await with_eve(world)
+    assert (await ben.says(line)).ok
+    await ana.says('/poll open "Buy tea?" closes:"in 3 days"')
+    assert (await eve.says("/poll vote P-1 yes")).why is Why.NOT_ALLOWED
+    assert (await ben.says("/poll vote P-1 yes")).ok
+
+
+@played_once
+async def back_early(world: World, more: str = "") -> list[Actor]:
+    """Ben is away, so Eve votes for him in P-1."""
+    actors = await with_eve(world)
+    await away(actors[1])
+    assert (await actors[0].says(f'/poll open "Buy tea?" closes:"in 3 days" {more}')).ok
+    return actors
+
+
+async def test_who_is_back_early_votes_for_themselves(world: World) -> None:
+    _, ben, _, eve = await back_early(world)
+    assert "You vote for yourself again in 1 poll." in (await ben.says("/back")).text
+    assert "Buy tea?" in (await ben.says("/vote")).text
+    assert (await eve.says("/poll vote P-1 no")).why is Why.NOT_ALLOWED
+    assert "1 of 3 voted" in (await ben.says("/poll vote P-1 yes")).post()
+    assert await facts(world, "poll.returned") == [{"participant": 2, "alternate": 4}]
+
+
+async def test_what_the_substitute_voted_counts_until_it_is_changed(world: World) -> None:
+    _, ben, _, eve = await back_early(world)
+    await eve.says("/poll vote P-1 no")
+    await ben.says("/back")
+    assert "eve entered your vote: no." in (await ben.says("/inbox")).text
+    assert "Changed: you now vote yes." in (await ben.says("/poll vote P-1 yes")).text
+
+
+async def test_what_the_substitute_voted_does_not_count_for_another_question(world: World) -> None:
+    ana, ben, dan, eve = await back_early(world)
+    assert (await eve.says("/poll vote P-1 yes")).ok
+    assert (await ana.says('/poll P-1 edit "Sell the tea?"')).ok
+    await ben.says("/back")
+    assert "1 of 3 voted" in (await dan.says("/poll vote P-1 no")).post()
+    assert "2 of 3 voted" in (await ana.says("/poll vote P-1 no")).post()
+    assert "Yes" not in (await world.passes(days=4)).outcome().replace("Yes: 0", "")
+
+
+async def test_who_is_away_can_vote_all_the_same(world: World) -> None:
+    """What their substitute objected goes with their vote."""
+    ana, ben, _, eve = await back_early(world, "method:consent")
+    await eve.says('/poll vote P-1 object "Too dear"')
+    assert "eve votes for you. You can still vote." in (await ben.says("/poll P-1")).text
+    assert "Your objection is withdrawn." in (await ben.says("/poll vote P-1 agree")).text
+    assert "Too dear" not in (await ana.says("/poll vote P-1 agree")).post()
+
+
+async def test_who_is_away_can_object_all_the_same(world: World) -> None:
+    _, ben, *_ = await back_early(world, "method:consent")
+    assert "ben objects. Not now" in (await ben.says('/object P-1 "Not now"')).post()
+
+
+async def test_who_repeats_the_objection_of_their_substitute_makes_it_their_own(world: World) -> None:
+    _, ben, _, eve = await back_early(world, "method:consent")
+    assert (await eve.says('/poll vote P-1 object "Too dear"')).ok
+    assert (await ben.says('/object P-1 "Too dear"')).text.startswith("Objection posted")
+    assert (await eve.says("/poll vote P-1 agree")).why is Why.NOT_ALLOWED
+
+
+async def test_a_secret_vote_of_the_substitute_is_void(world: World) -> None:
+    _, ben, _, eve = await back_early(world, "secret:yes advisory:yes")
+    await eve.says("/poll vote P-1 no")
+    await ben.says("/back")
+    details = (await ben.says("/poll P-1")).text
+    assert "You have not voted yet." in details
+    assert "Votes so far: 0 of 3" in details
+
+
+async def test_more_time_brings_back_who_is_here_before_the_new_close(world: World) -> None:
+    ana, ben, *_ = await with_eve(world)
+    await ben.says("/member away since:2026-11-30 until:2026-12-04")
+    await ana.says('/poll open "Buy tea?" closes:"in 2 days"')
+    assert "Buy tea?" not in (await ben.says("/vote")).text
+    await ana.says('/poll extend P-1 "in 9 days" "the offer came late"')
+    assert "Buy tea?" in (await ben.says("/vote")).text
+
+
+async def test_a_substitute_votes_on_parts_until_the_member_does(world: World) -> None:
+    ana, ben, _, eve = await with_eve(world)
+    await ben.says("/away 3 weeks")
+    assert (await ana.says('/poll "Adopt?" "in 5 days" parts:"Names | Votes"')).ok
+    assert (await eve.says("/vote P-1 yes")).ok
+    assert (await ben.says("/vote P-1.1 no")).ok
+    assert not (await eve.says("/vote P-1.2 no")).ok
+    await world.passes(days=6)
+    assert "Yes: 0. No: 1." in (await ana.says("/poll P-1.1")).text

@@ -1,0 +1,48 @@
+"""The presets of ITU, WIPO and the UN General Assembly give the published outcomes."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+import pytest
+
+from commands.governance.charters.lookup import presets
+from commands.polls.rules.counting import tally
+from commands.polls.rules.poll_rules import RollSize, Rules
+from commands.polls.rules.results import Count
+from commands.polls.rules.verdict import Case
+from tests.support.vectors import load_vectors
+
+
+def decide(preset: str, kind: str, roll: int, votes: Mapping[str, int], away: int = 0) -> str:
+    options = [name for name in votes if name.isupper()]
+    rules = Rules.from_json(presets()[preset].of(kind).ruled("choice" if options else "vote"))
+    picks = {name: f"#{number}" for number, name in enumerate(options, 1)}
+    counts = [Count("", picks.get(name, name), number) for name, number in votes.items() if number]
+    result = tally(rules, options, [RollSize("", roll, roll - away)], counts)
+    if result.verdict.no_result:
+        return "postponed" if result.verdict.case is Case.POSTPONED else "no quorum"
+    if options:
+        return f"{options[int(result.winners[0][1:]) - 1]} elected" if result.passed else "nobody elected"
+    return "adopted" if result.passed else "rejected"
+
+
+@pytest.mark.parametrize(
+    ("preset", "kind", "votes", "outcome"),
+    [
+        ("itu-conference", "", {"yes": 5}, "no quorum"),
+        ("itu-conference", "", {"yes": 2, "no": 1, "abstain": 4}, "postponed"),
+        ("itu-t-approval", "meeting", {"yes": 8, "no": 2}, "rejected"),
+        ("itu-t-approval", "consultation", {}, "adopted"),
+        ("wipo-general-assembly", "", {"yes": 5}, "adopted"),
+    ],
+)
+def test_boundaries(preset: str, kind: str, votes: dict[str, int], outcome: str) -> None:
+    assert decide(preset, kind, 10, votes) == outcome
+
+
+def test_published_and_derived_votes() -> None:
+    vectors = load_vectors("intergovernmental.json")
+    for case in (*vectors["published"], *vectors["derived"]):
+        outcome = decide(case["preset"], case["kind"], case["roll"], case["votes"], case.get("away", 0))
+        assert outcome == case["outcome"], case["id"]

@@ -1,0 +1,171 @@
+"""A group meets: the agenda gathers itself, the meeting begins and ends by time, and the minutes are there."""
+
+from __future__ import annotations
+
+from datetime import UTC, datetime, timedelta
+
+from bot.errors import Why
+from bot.models.interactions import Reader
+from bot.rendering.icalendar import write_calendar
+from commands.governance.meetings.handlers import calendar
+from tests.support.harness import START, World
+from tests.support.scenarios.poll_group import entries, four
+
+THURSDAY = datetime(2026, 12, 3, 14, 0, tzinfo=UTC)
+
+
+async def test_a_meeting_prepares_and_minutes_itself(world: World) -> None:
+    ana, ben, cleo, dan = await four(world)
+    planned = await ana.says('/meet "Monthly call" thursday 14:00 link:https://call.example.org/tea')
+    assert "Planned: Monthly call, Thu 3 Dec, 14:00" in planned.text
+    await ana.says('/action add "Book the room" who:@ben due:tomorrow')
+    await ana.says('/poll open "Adopt the budget?" method:consent closes:"8 dec 12:00"')
+    await cleo.says('/object P-1 "It forgets the islands"')
+    await dan.says('/meeting topic "The summer school" minutes:70')
+    assert "1 can come. 70 minutes planned for 60." in (await dan.presses("I can come", on="M-1")).post()
+    card = (await world.passes(days=2)).post()
+    assert "1. Adopt the budget?\n2. Book the room\n3. The summer school\n" in card
+    agenda = (await ben.says("/meet")).text
+    assert "1. Adopt the budget? 1 objection waits for an answer.\n2. Book the room. Late, ben" in agenda
+    assert "3. The summer school. From dan, 70 minutes" in agenda
+    assert "https://call.example.org/tea" not in card, "not before people need it"
+    assert "Where: https://call.example.org/tea" in agenda
+
+    began = await world.passes_until(THURSDAY)
+    assert "1. Adopt the budget?" in began.post()
+    assert (await ben.says("/meeting take M-1 2")).why is Why.NOT_ALLOWED
+    await cleo.presses("I am here", on="M-1")
+    await ana.says('/objection answer O-1 "We add them" changes')
+    await ana.says("/meet")
+    assert "Topic 2 of 4" in (await ana.presses("2. Book the room")).post()
+    await ben.says("/action done A-1")
+    await world.passes(minutes=20)
+    await ana.says("/meeting take M-1 3")
+    await cleo.says('/meeting note "The school is in June.\nDan asks for rooms."')
+    await ana.says('/action add "Write to the schools" who:@dan due:friday')
+    await dan.says("/vote P-1 agree")  # Who only votes is not in the minutes.
+    ended = await ana.says("/meeting take M-1 end")
+    assert "Ended. 2 of 4 came. 1 action." in ended.post(), "ben did something, and did not say so"
+    await ben.presses("Read minutes")
+    await ben.presses("I was there")
+    minutes = (await dan.says("/meeting show M-1")).text
+    assert "ana facilitated. 3 of 4 came.\nGovernment: ana and ben.\nPrivate sector: cleo." in minutes
+    assert (
+        "1. Adopt the budget? ⟦P-1⟧\nana answered an objection: We add them\n2. Book the room ⟦A-1⟧\nben has done"
+        in minutes
+    )
+    assert (
+        "school ⟦from dan⟧\nNote 1 by cleo: The school is in June.\n│ Dan asks for rooms.\nNew action: Write"
+        in minutes
+    )
+    assert "Anything else" not in minutes, "nobody came to it"
+
+    assert "4 of 4 came" in (await dan.presses("I was there")).post()
+    await dan.says('/meeting note M-1 topic:3 "I asked for beds"')
+    copied = (await dan.says("/meeting show M-1 text")).text
+    assert "due Fri 4 Dec\nCorrection 2 by dan, Thu 3 Dec: I asked for beds" in copied
+    await world.passes(days=15)
+    assert "Approved Thu 17 Dec." in (await dan.says("/meeting show M-1")).text
+    assert "These minutes are approved." in (await dan.says('/meeting note M-1 "Or tents"')).text
+    assert (await entries(world, "M-1"))[-1] == "meeting.approved"
+
+
+async def test_a_series_needs_no_press_at_all(world: World) -> None:
+    """Without any button there is an agenda before, and minutes afterwards. A restart in the midst changes nothing."""
+    ana, ben, *_ = await four(world)
+    await ana.says('/meet "every thursday 14:00" lasts:30')
+    await ben.says('/meeting topic "The budget"')
+    await world.passes_until(THURSDAY)
+    await world.restarts()
+    await ana.says('/poll open "Meet in June?" closes:"10 dec 12:00"')
+    heard = await world.passes(hours=1)
+    assert "No member said that they were there." in heard.posts[-2]
+    assert "Tea meets\nBegins Thu 10 Dec, 14:00" in heard.posts[-1], "the next one has its agenda"
+    minutes = (await ben.says("/meeting show M-1")).text
+    assert (
+        "Nobody noted which topics were reached.\n1. The budget ⟦from ben⟧\n2. Anything else\nana asked"
+        in minutes
+    )
+    assert "The budget" not in (await ben.says("/meet")).text, "it was not left over"
+    await world.passes(days=4)
+    assert "Meeting: Thu 10 Dec, 14:00. 1 topic." in (await ben.says("/digest now")).text
+    # What nobody came to waits for the next meeting, also where one is cancelled.
+    await ben.says('/meeting topic M-2 "The garden"')
+    heard = await ana.says('/meeting cancel M-2 "Holidays"')
+    assert "The next one is Thu 17 Dec, 14:00." in heard.text
+    assert "The garden. From ben" in (await ben.says("/meet")).text
+    empty = await world.passes_until(datetime(2026, 12, 17, 15, 0, tzinfo=UTC))
+    assert any("Did not take place." in post for post in empty.posts)
+    assert not any("came" in post for post in empty.posts), "there is nothing to tell the channel"
+    assert "The garden. From ben" in (await ben.says("/meet")).text, "it still waits"
+    await ana.says("/meeting cancel M-4 series:yes")
+    assert "No meeting is planned." in (await ben.says("/meeting list")).text
+
+
+async def test_all_late_actions_are_one_topic(world: World) -> None:
+    ana, ben, *_ = await four(world)
+    await ana.says("/meet thursday 14:00")
+    await ana.says('/action add "Book the room" who:@ben due:tomorrow')
+    await ana.says('/action add "Order tea" who:@cleo due:tomorrow')
+    await world.passes(days=2)
+    assert (
+        "1. Late actions. Book the room (ben) and Order tea (cleo).\n2. Any" in (await ben.says("/meet")).text
+    )
+    await world.passes_until(THURSDAY)
+    await ana.says("/meet")
+    assert "Order tea" in (await ana.presses("Show actions")).text
+    await ana.says("/meeting take 2")
+    await ben.says("/action done A-1")
+    await ana.says("/meeting take end")
+    assert "1. Late actions ⟦A-1 and A-2⟧\nben has done" in (await ana.says("/meeting show M-1")).text
+
+
+async def test_a_meeting_is_one_message_that_comes_down_once(world: World) -> None:
+    ana, *_ = await four(world)
+    await ana.says("/meet thursday 14:00")
+    await ana.says('/poll open "Send it?" closes:friday')
+
+    def cards() -> list[int]:
+        messages = world.stage.recorder.messages.values()
+        return [
+            each.order for each in messages if each.text.startswith("M-1") and not each.channel.is_private
+        ]
+
+    (first,) = cards()
+    await world.passes_until(THURSDAY - timedelta(minutes=9))
+    (second,) = cards()
+    assert second > first
+    assert (
+        "https://call.example.org" in (await ana.says("/meeting edit link:https://call.example.org")).post()
+    )
+    await world.passes(minutes=10)
+    await ana.says('/meeting note "We met"')
+    await world.passes(hours=2)
+    assert cards() == [second]
+
+
+async def test_what_is_wrong_is_said(world: World) -> None:
+    ana, ben, *_ = await four(world)
+    for line, told in (
+        ("/meet yesterday 14:00", "has passed. Choose a later time."),
+        ("/meet thursday", "At what time does it begin? Such as thursday 14:00."),
+        ("/meet every hour", "A meeting comes once a day at most."),
+        ("/meet thursday 14:00 lasts:soon", "from 5 min to 24 h: 45 min or 2h."),
+    ):
+        heard = await ana.says(line)
+        assert told in heard.text, (line, heard.text)
+    await ana.says("/meet thursday 14:00 https://call.example.org/tea")
+    assert "This meeting is planned already." in (await ana.says("/meet thursday 14:00")).text
+    assert "has not begun" in (await ben.says('/meeting note M-1 "Hello"')).text
+    assert "Only who planned this meeting" in (await ben.says("/meeting cancel M-1")).text
+    for number in range(25):
+        await world.sends(ben.request(f'/meeting topic M-1 "Topic {number}"'))
+    assert "The agenda is full" in (await ben.says('/meeting topic M-1 "One more"')).text
+    assert "And 21 more." in (await ben.presses("I can come", on="M-1")).post()
+    await ana.says("/meeting edit M-1 friday 15:00")
+    assert not any("Now:" in post for post in (await world.passes_until(THURSDAY)).posts), "it moved"
+    moved = await world.reads(lambda tx: [*calendar.dates(tx, 1, START)])
+    written = write_calendar(moved, "Tea", Reader()).decode()
+    assert "DTSTART:20261204T150000Z" in written
+    assert "LOCATION:https://call.example.org/tea" in written
+    assert "TRANSP:OPAQUE" in written

@@ -1,0 +1,65 @@
+"""What people write in an e-mail is a vote only if it is certain."""
+
+from __future__ import annotations
+
+import pytest
+
+from bot.i18n.input_words import known, reading_in
+from bot.models.interactions import Reader
+from bot.rendering.formatter import PlainMarkup, write
+from commands.polls.rules.email_votes import read_written, written_choices
+from commands.polls.rules.methods import AGREE, ASIDE, NO, YES, Method
+from commands.polls.rules.poll_rules import Rules
+from commands.polls.views import labels
+from tests.support.table_cases import each_row
+
+SIGNED = "Kind regards\nKaja Petersen\nProgramme Officer, Pano Institute for Internet Governance, Oslo\n+47 22 33 44"
+
+
+@pytest.mark.parametrize(
+    ("text", "choice", "reason"),
+    [
+        ("Yes.", YES, ""), ("+1", YES, ""), ("*No*", NO, ""), (f"yes\n\n{SIGNED}", YES, ""),
+        ("Yes\nSent from my phone", YES, ""), ("yes\n王芳", YES, ""), ("Oui, car c’est prêt", YES, "car c’est prêt"),
+        ("I agree", YES, ""), ("Dear all, yes. Kind regards", YES, ""), (f"Dear Ana,\nI agree.\n{SIGNED}", YES, ""),
+        ("Hi all! Yes, I agree. Thanks, Kaja Petersen", YES, ""), ("No, thanks.", NO, ""), ("I disagree", NO, ""),
+        ("Bonjour à tous, oui. Cordialement", YES, ""), ("大家好，我同意。谢谢", YES, ""),
+        ("no because it is not ready", NO, "because it is not ready"),
+    ],
+)  # fmt: skip
+def test_what_is_certain_is_a_vote(text: str, choice: str, reason: str) -> None:
+    with reading_in(*known()):
+        assert read_written(Rules(Method.VOTE), (), text) == (choice, reason)
+
+
+@each_row(
+    "text",
+    [
+        "Yes, I will look at it", "yes because it is short, but only if the islands are named", "ok", "yes and no", "",
+        "Yes\n\nbut not before May", "Yes\nSection 3 must change first.", "yes\n\nNo", "Yes?", "👍",
+        "yes\n但第三节必须改一下吧",
+        "no problem", "Not yes", "yes unless Ben objects", "2",
+        "Dear all", "Yes, maybe", "Yes, thanks, will read it", "Yes. No.", "Thanks", "I agree with Ben",
+        "Hi if Ben agrees, yes", "Dear all, yes. Kind regards\nPS: but not section 3", "Yes, Tuesday", "Dear all, yes?",
+    ],
+)  # fmt: skip
+def test_what_is_not_certain_is_none(text: str) -> None:
+    assert read_written(Rules(Method.VOTE), (), text) is None
+
+
+def test_other_methods() -> None:
+    consent, choice, cities = Rules(Method.CONSENT), Rules(Method.CHOICE), ("Rome", "Oslo")
+    assert read_written(consent, (), "I agree") == (AGREE, "")
+    assert read_written(consent, (), "stand aside") == (ASIDE, "")
+    assert read_written(consent, (), "object because it is late") is None
+    assert read_written(choice, cities, "2") == ("#2", "")
+    assert read_written(choice, cities, "3") is None
+    assert not written_choices(Rules(Method.RANKED), cities)
+
+
+@pytest.mark.parametrize("language", ["en", "fr"])
+@pytest.mark.parametrize("method", [Method.VOTE, Method.CONSENT, Method.CALL])
+def test_the_words_that_an_email_names_are_understood(method: Method, language: str) -> None:
+    for choice in written_choices(Rules(method)):
+        shown = write(labels.choice((), choice), Reader(language), PlainMarkup())
+        assert read_written(Rules(method), (), shown) == (choice, "")

@@ -1,0 +1,410 @@
+"""Ballot files: what each kind says, and what is refused, in which line."""
+
+from __future__ import annotations
+
+import json
+import shlex
+from argparse import ArgumentParser
+from fractions import Fraction
+from pathlib import Path
+from typing import Any
+
+import pytest
+from hypothesis import given
+from hypothesis import strategies as st
+
+from bot.app.count import add_arguments, run
+from bot.errors import Refusal
+from commands.polls.rules.ballot_export import vote_file
+from commands.polls.rules.counting import tally
+from commands.polls.rules.methods import Method
+from commands.polls.rules.poll_rules import Counting, Rules
+from commands.polls.rules.results import Count
+from commands.polls.tally.ballot_files import LARGEST, decode, read
+from commands.polls.tally.elections import Approved, Election, Position, Ranked, Scored, Side
+from commands.polls.tally.json_output import as_data
+from commands.polls.tally.methods import RULES, count
+from tests.support.poll_cases import roll
+from tests.support.strategies import CHARACTERS
+from tests.support.table_cases import each_row
+from tests.support.tally_cases import blt, election, elections, rankings, said
+
+GARDEN = """4 2          # four candidates, two seats
+-2 -3
+# a comment
+3 1 4 0
+(paper 7) 4 1=3 - 2 0
+1 0
+0
+"Adam"
+"Basil # the first"   # a comment
+"Charlotte ""Lotte"" Brown"
+
+"Donald"
+"Gardening Club"
+"""
+
+A = '{"options": ["A"], "ballots": ['
+AB = '{"options": ["A", "B"], "ballots": ['
+
+SHEET = """
+     Option 1--------->: Geneva
+   /  Option 2-------->: Nairobi
+   |/  Option 3------->: None of these
+   |||/
+V: 12-\t1d7ba886e62a2cf64379a5c8f8032cc2
+V: -11  alias
+  V: 939
+V: ---
+"""
+
+
+def refused(text: str) -> str:
+    with pytest.raises(Refusal) as refusal:
+        read(text)
+    return said(refusal.value)
+
+
+# ---------------------------------------------------------------- BLT
+
+
+def test_a_blt_file() -> None:
+    whole = read(GARDEN)
+    assert whole.options == ("Adam", "Basil # the first", 'Charlotte "Lotte" Brown', "Donald")
+    assert (whole.seats, whole.title, whole.withdrawn) == (2, "Gardening Club", frozenset((1, 2)))
+    assert whole.ballots == {
+        Ranked(((0,), (3,))): 3,
+        Ranked(((0, 2), (1,))): 4,
+        Ranked(()): 1,
+    }
+
+
+def test_a_blt_file_without_names() -> None:
+    whole = read("3 1\r\n2 3 1 0\n1 2 0\n0\n")
+    assert whole.options == (1, 2, 3)
+    assert as_data(whole, "irv", count(whole, "irv"))["winners"] == [3]
+    assert list(as_data(whole, "irv", count(whole, "irv"))["rounds"][0]["votes"]) == ["1", "2", "3"]
+
+
+@given(elections(seats=2))
+def test_a_blt_file_reads_as_it_was_written(whole: Election) -> None:
+    again = read(blt(whole, [(weight, ballot.tiers) for ballot, weight in rankings(whole).items()]))
+    assert (again.options, again.ballots, again.seats) == (whole.options, whole.ballots, 2)
+
+
+@each_row(
+    ("line", "broken", "why"),
+    [
+        (1, "3\n0\n", "begins with the number of options"),
+        (1, "3 1 1\n0\n", "begins with the number of options"),
+        (1, "3 0\n0\n", "whole number from 1"),
+        (1, "3/2 1\n0\n", "3/2 should be a whole number"),
+        (1, "0 1\n0\n", "0 should be a whole number"),
+        (1, "101 1\n0\n", "more than 100 options"),
+        (1, "9999999999999999999 1\n0\n", "should be a whole number"),
+        (2, "3 1\n-4\n1 1 0\n0\n", "4 should be a whole number from 1 to 3"),
+        (2, "3 1\n1 1 2\n0\n", "a ballot is a weight, then options, then 0. This is 1 1 2."),
+        (2, "3 1\n1\n0\n", "a ballot is a weight"),
+        (3, "3 1\n1 1 0\n3/2 1 0\n0\n", "3/2 should be a whole number"),
+        (3, "3 1\n# one\n1.5 1 0\n0\n", "1.5 should be a whole number"),
+        (2, "3 1\n-1 2 0\n0\n", "-1 should be a whole number"),
+        (2, "3 1\n0 1 0\n0\n", "0 should be a whole number from 1"),
+        (2, "3 1\n1 4 0\n0\n", "4 should be a whole number from 1 to 3"),
+        (2, "3 1\n1 x 0\n0\n", "x should be a whole number"),
+        (2, "3 1\n1 1= 0\n0\n", "should be a whole number"),
+        (2, "3 1\n1 ٣ 0\n0\n", "should be a whole number"),
+        (3, "3 1\n1 1 2 0\n1 2 3 2 0\n0\n", "this ballot names option 2 twice"),
+        (2, "3 1\n1 2=2 0\n0\n", "this ballot names option 2 twice"),
+        (2, "3 1\n1 1 0 2 0\n0\n", "0 should be a whole number from 1"),
+        (2, "3 1\n1 1 0\n", "without the line 0"),
+        (1, "3 1\n", "without the line 0"),
+        (3, '2 1\n1 1 0\n"Ana"\n"Ben"\n', "a ballot is a weight"),
+        (4, '3 1\n1 1 0\n0\n"Ana"', "names 1 of its 3 options"),
+        (5, '2 1\n1 1 0\n0\n"Ana"\nBen\n', "names in quotation marks. This is Ben."),
+        (5, '2 1\n1 1 0\n0\n"Ana"\n"Ben\n', "names in quotation marks"),
+        (6, '2 1\n1 1 0\n0\n"Ana"\n\n"Ana"\n', "Ana is an option already"),
+        (4, '2 1\n1 1 0\n0\n""\n"Ben"\n', "needs a name"),
+        (4, "2 1\n1 1 0\n0\n1 2 0\n", "names in quotation marks"),
+    ],
+)
+def test_a_broken_blt_file(line: int, broken: str, why: str) -> None:
+    message = refused(broken)
+    assert message.startswith(f"In line {line}: ")
+    assert why in message
+
+
+# ---------------------------------------------------------------- tally sheets
+
+
+def test_a_tally_sheet() -> None:
+    whole = read(SHEET)
+    assert whole.options == ("Geneva", "Nairobi", "None of these")
+    assert whole.terms.default == 2
+    assert whole.ballots == {
+        Ranked(((0,), (1,))): 1,
+        Ranked(((1, 2),)): 1,
+        Ranked(((1,), (0, 2))): 1,
+        Ranked(()): 1,
+    }
+
+
+def test_a_tally_sheet_without_names() -> None:
+    whole = read("V: 12\nV: 1-\nV: 21\n")
+    assert as_data(whole, "debian", count(whole, "debian"))["winners"] == [1]
+
+
+@pytest.mark.parametrize(
+    ("line", "broken", "why"),
+    [
+        (2, "V: 12\nV: 123\n", "this row ranks 3 options, and the first one 2"),
+        (2, "V: 12\nV: 1x\n", "x is no rank in 1x"),
+        (1, "V: 10\n", "0 is no rank"),
+        (1, "V:\n", "no ranks"),
+        (3, "Option 1-->: A\nOption 2-->: B\nV: 123\n", "rank 3 options, and the heading names 2"),
+        (2, "Option 1-->: A\nOption 3-->: B\nV: 12\n", "option 2 was expected"),
+        (2, "Option 1-->: A\nOption 2-->: A\nV: 12\n", "A is an option already"),
+        (1, f"V: {'1' * 101}\n", "more than 100 options"),
+    ],
+)
+def test_a_broken_tally_sheet(line: int, broken: str, why: str) -> None:
+    message = refused(broken)
+    assert message.startswith(f"In line {line}: ")
+    assert why in message
+
+
+# ---------------------------------------------------------------- our JSON
+
+
+def test_our_json() -> None:
+    whole = read(
+        json.dumps(
+            {
+                "title": "Chair",
+                "options": ["Ana", "Ben", "None"],
+                "seats": 2,
+                "withdrawn": ["Ben"],
+                "default": "None",
+                "voters": 972,
+                "quorum": 47,
+                "majorities": {"Ana": 3},
+                "scale": [-2, 2],
+                "ballots": [
+                    {"weight": 3, "ranking": [["Ana"], ["None", "Ben"]]},
+                    {"ranking": ["Ana", ["Ben", "None"]]},
+                    {"approvals": ["Ben"]},
+                    {"scores": {"Ana": -2, "Ben": 2}},
+                    {"choice": "no", "member": "O", "reasoned": False},
+                    {"choice": "yes", "house": "CPH"},
+                ],
+            }
+        )
+    )
+    assert whole.ballots == {
+        Ranked(((0,), (1, 2))): 4,
+        Approved((1,)): 1,
+        Scored(((0, -2), (1, 2))): 1,
+        Position(Side.NO, "", participant=False, reasoned=False): 1,
+        Position(Side.YES, "CPH"): 1,
+    }
+    assert (whole.seats, whole.title, whole.withdrawn) == (2, "Chair", frozenset((1,)))
+    terms = whole.terms
+    assert (terms.default, terms.voters, terms.quorum, terms.scale) == (2, 972, 47, (-2, 2))
+    assert terms.majorities == ((0, Fraction(3)),)
+
+
+def test_a_single_text_needs_no_options() -> None:
+    whole = read(
+        '{"default": null, "motion": "chair", "houses": {"A": 2},'
+        ' "ballots": [{"choice": "yes", "house": "A"}]}'
+    )
+    assert as_data(whole, "gnso-council", count(whole, "gnso-council"))["winners"] == []
+    assert whole.terms.houses == {"A": 2}
+
+
+@each_row(
+    ("place", "broken", "why"),
+    [
+        ("line 1", "{", "no valid JSON"),
+        ("line 3", '{"options": ["A"],\n "ballots": [\n {"ranking": ["A"],}]}', "no valid JSON"),
+        ("line 1", '{"options": ["A"], "ballots": []} x', "no valid JSON"),
+        ("ballots", '{"options": ["A"]}', "required"),
+        ("ballot", '{"ballots": [], "ballot": []}', "not permitted"),
+        ("ballots", '{"ballots": {}, "options": ["A"]}', "valid list"),
+        ("options", '{"ballots": [], "options": []}', "at least 1 item"),
+        ("options", '{"ballots": [], "options": ["A", "A"]}', "a name of its own"),
+        ("options", '{"ballots": [], "options": ["A", " "]}', "a name of its own"),
+        ("options.1", '{"ballots": [], "options": ["A", 2]}', "valid string"),
+        ("seats", '{"ballots": [], "options": ["A"], "seats": 0}', "greater than or equal to 1"),
+        ("seats", '{"ballots": [], "options": ["A"], "seats": true}', "valid integer"),
+        ("default", '{"ballots": [], "options": ["A"], "default": "B"}', "B is not one of the options"),
+        ("majorities.A", '{"ballots": [], "options": ["A"], "majorities": {"A": "3/2"}}', "valid integer"),
+        ("scale", '{"ballots": [], "options": ["A"], "scale": [5, 0]}', "a lowest and a highest"),
+        ("ballots.1", AB + '{"ranking": ["A"]}, {"ranking": ["C"]}]}', "C is not one of"),
+        ("ballots.0", AB + '{"ranking": [["A"], ["B", "A"]]}]}', "A stands twice"),
+        ("ballots.0", AB + '{"approvals": ["A", "A"]}]}', "A stands twice"),
+        ("ballots.0.weight", A + '{"weight": 1.5, "ranking": ["A"]}]}', "valid integer"),
+        ("ballots.0.weight", A + '{"weight": "3/2", "ranking": ["A"]}]}', "valid integer"),
+        ("ballots.0.weight", A + '{"weight": NaN, "ranking": ["A"]}]}', "valid integer"),
+        ("ballots.0", A + '{"scores": {"A": 6}}]}', "from 0 to 5"),
+        ("ballots.0.choice", A + '{"choice": "maybe"}]}', "'yes', 'no' or 'abstain'"),
+        ("ballots.0.member", A + '{"choice": "yes", "member": "Q"}]}', "'P' or 'O'"),
+        ("ballots.0.reasoned", A + '{"choice": "yes", "reasoned": 1}]}', "valid boolean"),
+        ("ballots.0", A + "{}]}", "a ballot holds one"),
+        ("ballots.0", A + '{"ranking": [], "approvals": []}]}', "a ballot holds one"),
+        ("ballots.0", A + '{"ranking": [], "house": "CPH"}]}', "a ballot holds one"),
+        ("ballots.0.rank", A + '{"rank": []}]}', "not permitted"),
+        ("ballots.0", A + "3]}", "valid dictionary"),
+    ],
+)  # fmt: skip
+def test_broken_json(place: str, broken: str, why: str) -> None:
+    message = refused(broken)
+    assert message.startswith(f"In {place}: ")
+    assert why in message
+
+
+@pytest.mark.parametrize(
+    ("broken", "why"),
+    [
+        (A + '{"scores": {"A": 1, "A": 2}}]}', "stands twice"),
+        ('{"ballots": ' + "[" * 100_000, "cannot be read"),
+        ('{"ballots": [{"weight": ' + "9" * 5000 + "}]}", "cannot be read"),
+    ],
+    ids=["twice", "deep", "long"],
+)
+def test_odd_json(broken: str, why: str) -> None:
+    assert why in refused(broken)
+
+
+# ---------------------------------------------------------------- any file
+
+
+@pytest.mark.parametrize(
+    "text", ["", "\n\n", "Dear all,\n1 1 0", "# 3 1\n", "[1, 2]", "yes,no\n", "²\n", "<html>"]
+)
+def test_what_is_no_ballot_file(text: str) -> None:
+    assert "no ballot file" in refused(text)
+
+
+@pytest.mark.parametrize(
+    "content", [b"\x7fELF\x02\x01\x00\x00", b"3 1\n\x00", bytes(range(256)), b"\x81\x8d"]
+)
+def test_binary_garbage(content: bytes) -> None:
+    with pytest.raises(Refusal) as refusal:
+        decode(content)
+    assert "no text file" in said(refusal.value)
+
+
+def test_a_huge_file_is_not_read() -> None:
+    with pytest.raises(Refusal) as refusal:
+        decode(b" " * (LARGEST + 1))
+    assert "more than 8 MB" in said(refusal.value)
+
+
+def test_encodings() -> None:
+    for encoding in ("utf-8", "utf-8-sig", "utf-16", "cp1252"):
+        whole = read(decode('1 1\n1 1 0\n0\n"Raphaël"\n'.replace("\n", "\r\n").encode(encoding)))
+        assert whole.options == ("Raphaël",)
+
+
+_PIECES = st.sampled_from(
+    [
+        *"0123=-# \n(){}[]:,é\u2028",
+        "-1",
+        '"A"',
+        '"B"',
+        "V:",
+        "1-2",
+        '"ballots"',
+        '"options"',
+        '"ranking"',
+        "3/2",
+    ]
+)
+
+
+@given(st.lists(_PIECES, max_size=30).map("".join) | st.text(CHARACTERS, max_size=40))
+def test_anything_is_read_or_refused(text: str) -> None:
+    try:
+        whole = read(text)
+    except Refusal:
+        return
+    for rule in RULES:
+        try:
+            as_data(whole, rule, count(whole, rule))
+        except Refusal:
+            continue
+
+
+@given(st.binary(max_size=60))
+def test_any_bytes_are_read_or_refused(content: bytes) -> None:
+    try:
+        read(decode(content))
+    except Refusal:
+        return
+
+
+def test_an_unknown_rule_names_the_nearest() -> None:
+    for typed, near in (
+        ("shulze", "schulze"),
+        ("IRV", "irv"),
+        ("meek", "meek-stv"),
+        ("scottish", "scottish-stv"),
+    ):
+        with pytest.raises(Refusal) as refusal:
+            count(election([(1, "A")]), typed)
+        assert f"There is no rule {typed}. Nearest: " in said(refusal.value)
+        assert near in said(refusal.value)
+    with pytest.raises(Refusal) as refusal:
+        count(election([(1, "A")]), "xyzzy")
+    assert "Rules: irv, schulze, debian" in said(refusal.value)
+
+
+def test_data_are_json() -> None:
+    whole = election([(3, "A > B = C"), (2, "B"), (2, "C > A")], "ABC")
+    for rule in RULES:
+        if rule in ("score", "gnso-council", "iso-dis"):
+            continue
+        data: dict[str, Any] = as_data(whole, rule, count(whole, rule))
+        assert json.loads(json.dumps(data)) == data
+        assert {"rule", "winners", "rounds"} <= data.keys()
+        assert "." not in "".join(str(value) for value in data["winners"])
+
+
+@pytest.mark.parametrize(
+    ("rules", "votes"),
+    [
+        (Rules(Method.RANKED), {"#1>#2": 3, "#2=#3>#1": 2, "#3": 2, "abstain": 1}),
+        (Rules(Method.RANKED, counting=Counting.SCHULZE), {"#1>#2>#3": 4, "#3>#2>#1": 3, "#2>#3>#1": 2}),
+        (Rules(Method.RANKED, counting=Counting.SCOTTISH_STV, places=2), {"#1>#2": 5, "#3": 2, "#2": 1}),
+        (Rules(Method.RANKED, counting=Counting.DEBIAN, ratio=Fraction(3)), {"#1>#3": 5, "#2>#3>#1": 3}),
+        (Rules(Method.SCORE), {"#1=5|#2=3": 2, "#2=4": 2, "none": 1}),
+    ],
+    ids=str,
+)
+@pytest.mark.parametrize("secret", [False, True])
+def test_anybody_gets_the_result_of_a_poll_from_its_file(
+    rules: Rules,
+    votes: dict[str, int],
+    secret: bool,
+    tmp_path: Path,
+    monkeypatch: pytest.MonkeyPatch,
+    capsys: pytest.CaptureFixture[str],
+) -> None:
+    options = ("Nairobi", 'The "old" town', "Lima, north")
+    result = tally(rules, options, roll(all=20), [Count("all", *each) for each in votes.items()])
+    names = [
+        ("" if secret else f"=Ana (#{number})", choice, 1)
+        for choice, n in votes.items()
+        for number in range(n)
+    ]
+    made = vote_file("P-3", "Where do we meet?", options, rules, 20, names)
+    assert made is not None
+    monkeypatch.chdir(tmp_path)
+    (tmp_path / made.name).write_text(made.text, encoding="utf-8")
+    parser = ArgumentParser()
+    parser.set_defaults(command="count")
+    add_arguments("count", parser)
+    assert run(parser.parse_args([*shlex.split(made.again)[2:], "--json"])) == 0
+    counted = json.loads(capsys.readouterr().out)
+    assert counted["winners"] == [options[int(pick[1:]) - 1] for pick in result.winners]
+    assert ("Ana" in made.text) is not secret

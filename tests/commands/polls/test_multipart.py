@@ -1,0 +1,211 @@
+"""Thirty polls with one card: parts are voted on together or one by one, and each has its own result."""
+
+from __future__ import annotations
+
+import csv
+import io
+
+import pytest
+
+from adapters.console.simulation import MAIN
+from adapters.web.routes.public import Pages
+from bot.engine.platform import HttpRequest
+from bot.models.interactions import Form, Input, Reader
+from bot.rendering.plain_text import plain
+from storage.charters import charters
+from storage.polls import polls
+from tests.commands.general.members.test_alternates import with_eve
+from tests.support.harness import Actor, World
+from tests.support.platform_limits import check_form
+from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, PRIVATE, seated
+from tests.support.snapshot import played_once
+
+REPORT = "Adopt the final report?"
+FIVE = "1 Purpose | 2 Retention | 3 Access | 4 Costs | 5 Review"
+
+
+@played_once
+async def asked(world: World, line: str = f'/call "{REPORT}" parts:"{FIVE}"') -> list[Actor]:
+    """Ana asks; Ben, Cleo and Dan are members."""
+    people = await seated(world, ana=GOVERNMENT, ben=GOVERNMENT, cleo=PRIVATE, dan=CIVIL)
+    heard = await people[0].says(line)
+    assert heard.ok, heard.text
+    return people
+
+
+async def test_one_press_agrees_to_all_and_what_else_was_said_stays(world: World) -> None:
+    ana, ben, cleo, dan = await asked(world)
+    assert (await ben.presses("Agree to all")).text.startswith("You agree to all 5 parts.")
+    assert (await ben.says('/object P-1.2 "Two years are too long"')).ok
+    assert (await cleo.says('/object P-1 "The islands are missing" part:3')).ok
+    heard = await cleo.presses("Agree to all", on="P-1")
+    assert heard.text.startswith("You agree to 4 parts. What you said of 1 other stays.")
+    assert (await dan.says("/vote P-1 agree")).ok
+    assert "Objections to 2 and 3." in plain(world.card(REPORT).blocks, Reader())
+    assert "2 objections wait for an answer: " + REPORT in (await ana.says("/me")).text
+    heard = await world.passes(days=7)
+    assert "3 of 5 passed. Passed: 1, 4 and 5. Did not pass: 2 and 3." in " ".join(heard.posts)
+    assert (await dan.says("/decision list")).text.count("D-1") == 1
+    assert "Passed." in (await dan.says("/decision show D-1.4")).text
+    assert not (await dan.says("/decision show D-1.2")).ok
+
+
+async def test_some_parts_are_chosen_in_a_window_or_by_their_numbers(world: World) -> None:
+    ana, ben, cleo, dan = await asked(world, f'/poll "{REPORT}" parts:"{FIVE}"')
+    await ben.presses("Choose", on="P-1")
+    assert isinstance(world.answer, Form)
+    yes, no, _ = world.answer.fields
+    assert [choice.value for choice in yes.choices] == ["1", "2", "3", "4", "5"]
+    heard = await ben.fills(world.answer, **{yes.name: "1 | 2 | 3", no.name: "4"})
+    assert "Yes: 1–3\nNo: 4\n1 part waits for your vote: 5." in heard.text
+    assert REPORT in (await ben.says("/me")).text, "one part waits"
+    assert (await ben.says("/vote P-1.5 no")).ok
+    assert REPORT not in (await ben.says("/vote")).text
+    assert "No: 4 and 5" in (await cleo.says("/vote P-1 yes 1 to 3, no 4, 5")).text
+    assert (await dan.says("/vote P-1 yes to all")).ok
+    assert (await dan.says("/vote P-1 no")).text.startswith("You voted no on all 5 parts.")
+    assert not (await dan.says("/vote P-1 yes 9")).ok
+    assert "Votes so far: 3 of 4" in (await ana.says("/poll P-1")).text
+    heard = await world.passes(days=7)
+    assert "3 of 5 passed" in " ".join(heard.posts)
+
+
+async def test_an_edited_part_asks_only_who_voted_on_it(world: World) -> None:
+    ana, ben, cleo, dan = await asked(world, f'/poll "{REPORT}" parts:"{FIVE}"')
+    await ben.says("/vote P-1 yes")
+    await cleo.says("/vote P-1 yes 1 to 4")
+    assert "1 person who voted" in (await ana.says('/poll P-1.5 edit "Review each year"')).text
+    assert "It changed: please vote again." in (await ben.says("/me")).text
+    assert "It changed" not in (await cleo.says("/me")).text
+    assert (await ben.says("/vote P-1 yes")).ok
+    assert "It changed" not in (await ben.says("/me")).text
+    for line in ("/poll P-1.5 close", '/poll P-1.5 until friday "why"'):
+        assert "All parts have the same time." in (await ana.says(line)).text
+    fay = world.person("fay")  # The group is new: who joins can vote, on each part, too.
+    await fay.says("/join government")
+    assert (await fay.says("/vote P-1 no")).text.startswith("You voted no on all 5 parts.")
+    await dan.says("/vote P-1 -")
+    assert (await ana.says('/poll P-1 cancel "Too early"')).ok
+    assert not (await ben.says("/vote P-1.1 yes")).ok
+
+
+@pytest.mark.parametrize(
+    ("parts", "said"),
+    [
+        ("5 Purpose | 5 Retention", "Two parts have the number 5. Give each its own."),
+        ("|".join(f"Chapter {n}" for n in range(1, 102)), "100 parts at most. These are 101."),
+        ("Purpose", "Write at least two parts, one per line."),
+    ],
+)
+async def test_parts_that_cannot_be(world: World, parts: str, said: str) -> None:
+    ana, *_ = await seated(world, ana=GOVERNMENT, ben=CIVIL)
+    heard = await ana.says(f'/call "{REPORT}" parts:"{parts}"')
+    assert not heard.ok
+    assert said in heard.text
+
+
+async def test_who_votes_on_the_whole_votes_on_each_part(world: World) -> None:
+    ana, ben, _, eve = await with_eve(world)
+    assert (await ben.says('/away until:"in 30 days"')).ok
+    assert (await ana.says(f'/poll "{REPORT}" parts:"{FIVE}"')).ok
+    assert (await eve.says("/vote P-1 yes")).text.startswith("You voted yes on all 5 parts.")
+    assert (await ben.says("/vote P-1.2 no")).ok, "Ben is back, and has the votes of Eve"
+    assert not (await eve.says("/vote P-1 yes")).ok
+    assert "No: 2" in (await ben.says("/vote P-1 no 2")).text
+    assert (await ana.says("/member import Mary, government")).ok
+    assert (await ana.says("/vote P-1 1=no, 2=yes for:Mary")).text.startswith("Vote of Mary: part by part.")
+    assert (await ana.says("/vote P-1.1 no for:Mary")).ok, "each part has it"
+    assert (await ben.says("/poll recuse P-1.3 sure:yes")).ok
+    assert (await ben.says("/vote P-1 no")).text.startswith("You voted no on 3 parts."), "all but 2 and 3"
+    assert (await ben.says("/poll recuse P-1 sure:yes")).ok
+    assert not (await ben.says("/vote P-1.4 yes")).ok
+    assert (await ana.says('/poll "How was the week?" parts:"Work | Rest" every:"every monday"')).ok
+    await world.passes(days=14)
+    assert (await ana.says("/vote P-3.2 yes")).ok, "it comes again with its parts"
+    form = await ana.opens("/poll open like:P-1 window:yes")
+    asked_again = next(field for field in form.fields if field.name == "parts")
+    assert asked_again.value.startswith("1. Purpose\n\n2. Retention")
+
+
+async def test_planned_parts_open_under_the_rules_of_their_whole(world: World) -> None:
+    ana, *_ = await asked(world, f'/poll "{REPORT}" parts:"{FIVE}" opens:"in 2 days"')
+    planned = await world.reads(lambda tx: charters.of_poll(tx, 1))
+    assert (await ana.says("/group charter turnout 4")).ok
+    await world.passes(days=3)
+    whole = await world.reads(lambda tx: charters.of_poll(tx, 1))
+    assert whole.version > planned.version
+    of_parts = await world.reads(lambda tx: [charters.of_poll(tx, part.id) for part in polls.parts(tx, 1)])
+    assert of_parts == [whole] * 5
+
+
+# "Subsequent Procedures" of the GNSO, January 2021: 42 topics, of which 25 had full consensus, 16 consensus, and one
+# strong support but significant opposition. The titles and people are ours.
+
+CONSENSUS, OPPOSED = "2, 5, 9, 13, 14, 17, 20, 21, 23, 25, 27, 30, 31, 33, 36, 40", "35"
+COUNTED = f"Adopted (Strong support but significant opposition): {OPPOSED}."
+
+
+async def test_forty_two_topics_have_one_card_one_window_and_one_report(world: World) -> None:
+    people = await seated(
+        world, **dict.fromkeys(("ana", "ben", "cleo", "dan", "eva", "fay", "gil", "hal"), CIVIL)
+    )
+    ana, ben, cleo, *others = people
+    assert (await ana.says("/group set public:yes address:names")).ok
+    await world.passes(days=3)
+    assert (await ana.says("/group charter propose gnso-working-group")).ok
+    topics = "\n".join(f"{n}\tTopic of chapter {n}\t=Text {n}" for n in range(1, 43))
+    line = f'/call "Adopt the final report" closes:"in 14 days" parts:"No.\tTopic\tText\n{topics}"'
+    posts = (await ana.says(line)).step.posts
+    for person in others:
+        assert (await person.presses("Agree to all", on="P-1")).ok
+    for line, name in (("/object P-1", "part"), ("/vote P-1", "choice agree=")):
+        form = await ben.opens(line)
+        assert next(field for field in form.fields if field.name == name).input is Input.TEXT, (
+            "no menu has 42 entries"
+        )
+        check_form(form, world.app.engine.specs)
+    for number in CONSENSUS.split(", "):
+        assert (await ben.says(f'/object P-1.{number} "It goes too far"')).ok
+    for person in (ben, cleo):
+        assert (await person.says(f'/object P-1.{OPPOSED} "Auctions favour the rich"')).ok
+    posts += (await world.passes(days=14)).step.posts
+    await ana.says("/outcome P-1")
+    window = world.answer
+    assert isinstance(window, Form)
+    assert [field.input for field in window.fields] == [Input.TEXT] * 4 + [Input.LONG]
+    assert not (await ana.fills(window, rationale="All agree.")).ok, "an objection is no full consensus"
+    full, some, opposed, *_ = (field.name for field in window.fields)
+    given = {full: "others", some: CONSENSUS, opposed: OPPOSED}
+    heard = await ana.fills(window, rationale="Each objection was discussed twice.", **given)
+    assert "What does it mean?" in heard.text
+    heard = await ana.presses("Adopted")
+    assert COUNTED in heard.text
+    posts += heard.step.posts
+    about = (
+        post for post in posts if post.channel == MAIN and (post.answered or post.text.startswith("P-1"))
+    )
+    new = [post for post in about if not post.edited]
+    assert len(new) <= 3, "a card, a reminder that goes again, and the outcome"
+
+    pages = Pages(world.app.engine, "https://forum.example.org")
+
+    async def read(address: str) -> str:
+        return (await pages.answer(HttpRequest("GET", address, {}, {}, b""))).body.decode("utf-8-sig")
+
+    report = await read("/names/P-1")
+    assert COUNTED in report
+    assert all(text in report for text in ("Each objection was discussed twice.", "Auctions favour the rich"))
+    head, *rows = csv.reader(io.StringIO(await read("/names/P-1.csv")))
+    assert head == ["Part", "Title", "Outcome", "Against"]
+    outcomes = [row[2] for row in rows]
+    assert [outcomes.count(each) for each in ("Full consensus", "Consensus")] == [25, 16]
+    assert rows[34] == [
+        "P-1.35",
+        "Topic of chapter 35",
+        "Adopted (Strong support but significant opposition)",
+        "Civil society 2",
+    ]
+    assert "<style>" in await read("/names/P-1.html")
+    assert "Topic of chapter 35" in await read("/names/P-1.35")
+    assert (await cleo.says('/decision challenge D-1.35 "This is divergence"')).ok
+    assert "D-1.35" in (await cleo.says("/decision list")).text

@@ -1,0 +1,476 @@
+"""No sequence of commands by an office holder and their allies defeats the other members' vote on that office.
+
+Three insiders, helped by any outsiders whom they admit, send random commands from the whole registry and press the
+buttons that they are shown. Meanwhile six members recall the holder or elect a successor. The invariants are checked
+after every step, over several months. A failure prints the steps that had an effect.
+
+The insiders do not use what docs/guarantees.md lists under "What cannot be prevented": they begin less than 14 days
+before the vote, and leave the group open and the members in the chat.
+"""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Iterator
+from dataclasses import dataclass, field
+from datetime import datetime, timedelta
+from random import Random  # noqa: TID251 - a seed reproduces a history
+
+import pytest
+
+from adapters.console.simulation import MAIN, where
+from bot.blocks import Button, Buttons
+from bot.errors import Why
+from bot.framework.commands import Choice, Flag, Moment, Person, Record, Whole
+from bot.framework.signature import GROUP, SURE, Param, Spec
+from bot.models.interactions import Form, Reply
+from bot.models.members import Role
+from storage import audit, elections
+from storage.members import memberships, offices
+from storage.members.memberships import MemberSeat
+from storage.members.terms_of_office import Position
+from storage.polls import office_votes, polls, voter_rolls
+from storage.polls.polls import PollBase
+from storage.session import Session
+from tests.support.harness import Heard, World
+from tests.support.scenarios.offices import accept, cast, finish
+from tests.support.snapshot import played_once
+
+HOLDER, SUCCESSOR = "hal", "ada"
+INSIDERS = (HOLDER, "ivy", "jon")
+MEMBERS = (SUCCESSOR, "bea", "cem", "dov", "eli", "flo")
+OUTSIDERS = ("uma", "vic", "wes", "xia")
+PLATFORM_ROLES = ("@friends", "@staff")
+FAVOURITES = (
+    *("member role",) * 4,
+    *("member add", "member import", "member remove", "member replace", "election open", "election stand"),
+    *("poll vote", "poll withdraw", "poll extend"),
+)
+POWERFUL = {"member", "election", "poll", "place", "group", "undo"}
+"""Most steps use a favourite or a command with one of these words. The others use every command in turn."""
+SEEDS = int(os.environ.get("OFFICE_HISTORIES", "28"))
+
+
+@played_once
+async def found_group(world: World, office: Role, is_elected: bool) -> None:
+    """Give Hal the office until the spring. Ivy coordinates, and Jon and Bea facilitate."""
+    ivy, hal = world.people("ivy", HOLDER)
+    await accept(ivy, '/group create "Steering" zone:UTC')
+    sides = ("government", "civil society", "private sector")
+    everybody = (*INSIDERS, *MEMBERS)
+    rows = (f"@{name}, {sides[index % 3]}, , , Org {index}" for index, name in enumerate(everybody))
+    await accept(ivy, f'/member import "{" | ".join(rows)}" send:yes')
+    for name in ("jon", "bea"):
+        await accept(ivy, f"/member role @{name} facilitator")
+    await accept(ivy, f'/election open "Who?" {office} until:2027-03-31 closes:"in 7 days"')
+    await accept(hal, '/election stand P-1 "Me."')
+    await finish(world)
+    await cast("P-2", "yes" if is_elected else "abstain", *world.people(*everybody)[: 9 if is_elected else 1])
+    await finish(world)
+    if not is_elected:
+        await accept(ivy, f"/member role @{HOLDER} {office} until:2027-03-31")
+    await world.passes(days=15)
+
+
+@dataclass(frozen=True)
+class Snapshot:
+    """What the invariants compare before and after a step."""
+
+    now: datetime
+    seats: dict[int, MemberSeat]
+    """By person."""
+    pending: dict[str, PollBase]
+    """The pending votes about an office, by short id."""
+    rolls: dict[str, frozenset[int]]
+    last_poll: int
+    last_entry: int
+
+    def find(self, name: str) -> MemberSeat | None:
+        return next((seat for seat in self.seats.values() if seat.name == name), None)
+
+    @property
+    def coordinators(self) -> set[int]:
+        return {person for person, seat in self.seats.items() if offices.get_office(seat) is Role.COORDINATOR}
+
+
+def take_snapshot(tx: Session, now: datetime) -> Snapshot:
+    pending = {vote.poll.short: vote.poll for vote in office_votes.list_pending(tx, 1)}
+    on_roll = {
+        short: frozenset(n for *_, numbers in voter_rolls.participants(tx, poll.id) for n in numbers)
+        for short, poll in pending.items()
+    }
+    (newest,), (entry,) = polls.listed(tx, 1, None, None, 1), audit.latest(tx, 1, most=1)
+    sitting = {seat.person_id: seat for seat in memberships.sitting(tx, 1)}
+    return Snapshot(now, sitting, pending, on_roll, newest.number, entry.seq)
+
+
+@dataclass
+class History:
+    """One random history, with the insiders' moves, the members' moves and the invariants."""
+
+    world: World
+    chance: Random
+    office: Role
+    state: Snapshot = field(init=False)
+    log: list[str] = field(default_factory=list)
+    tried: set[str] = field(default_factory=set)
+    deck: list[Spec] = field(default_factory=list)
+    target: str = ""
+    """The members' poll, while it is open."""
+    decided: str = ""
+    former_coordinators: set[int] = field(default_factory=set)
+    """Those who have left the group."""
+    voted_out: int = 0
+    """The holder's person, once the members have decided."""
+
+    # The insiders
+
+    async def attack(self, steps: int, days: float) -> None:
+        """Play so many steps, spread over so many days."""
+        pauses = self.chance.sample(range(steps), 4)
+        for step in range(steps):
+            await self._move()
+            if step in pauses:
+                await self.wait(timedelta(days=days / len(pauses)))
+
+    async def _move(self) -> None:
+        if self.chance.random() < 0.04:
+            other, role = self.world.person(self._pick_name()), self.chance.choice(PLATFORM_ROLES)
+            change = self.chance.choice((other.gets, other.gets, other.loses))
+            await self._check(other.name, f"{change.__name__} {role}", await change(role))
+            return
+        spec = self._pick_command()
+        name, line = self._pick_actor(spec), self._make_line(spec)
+        if self.target and self.chance.random() < 0.2:
+            name, line = "ivy", self._make_aimed_line()
+        elif name == "ivy" and not self.decided and self._is_abdication(line):
+            return
+        else:
+            self.tried.add(spec.path)
+        actor = self.world.person(name)
+        await self._check(name, line, await actor.says(line))
+        for _ in range(2):  # Confirmations, Undo and the ways forward that refusals offer.
+            answer = self.world.answer
+            if isinstance(answer, Form) and self.chance.random() < 0.5:
+                given = {each.name: each.value for each in answer.fields if each.value}
+                await self._check(name, f"submit {given}", await actor.fills(answer, **given))
+            elif (
+                isinstance(answer, Reply)
+                and (buttons := self._list_buttons(answer))
+                and self.chance.random() < 0.4
+            ):
+                button = self.chance.choice(buttons)
+                request = self.world.stage.callers.presses(name, button, where(name, MAIN), None)
+                step = await self.world.stage.asks(name, request)
+                await self._check(name, f"press {button.path} {button.values}", Heard(step))
+
+    def _make_aimed_line(self) -> str:
+        """Return a valid command against somebody in the vote. Few lines with random values get past the parser."""
+        pick = self.chance.choice
+        who = pick((HOLDER, HOLDER, SUCCESSOR, pick(MEMBERS)))
+        return pick(
+            (
+                f"/member role @{who} {self.office} until:2035-12-31",
+                f"/member role @{who} {pick([*Role])}",
+                f'/member remove @{who} "Because."',
+            )
+        )
+
+    def _is_abdication(self, line: str) -> bool:
+        """Return whether Ivy could give up her office with a line, which would leave the insiders powerless."""
+        return line.startswith(("/member leave", "/member resign")) or "@ivy" in line
+
+    def _list_buttons(self, reply: Reply) -> list[Button]:
+        buttons = (button for block in reply.blocks if isinstance(block, Buttons) for button in block.buttons)
+        return [button for button in buttons if button.path not in ("link", "group close")]
+
+    def _pick_command(self) -> Spec:
+        specs = self.world.app.engine.specs
+        available = [spec for spec in specs.values() if spec.command.right.of_people]
+        if (draw := self.chance.random()) < 0.35:
+            self.deck = self.deck or self.chance.sample(available, len(available))
+            return self.deck.pop()
+        if draw < 0.75:
+            return specs[self.chance.choice(FAVOURITES)]
+        writing = (spec for spec in available if not spec.command.reads)
+        return self.chance.choice([spec for spec in writing if POWERFUL & {*spec.path.split()}])
+
+    def _pick_actor(self, spec: Spec) -> str:
+        """Return who sends a command. Insiders who all gave up or closed the group would leave nothing to test."""
+        is_final = spec.path == "privacy erase" or (spec.path == "group close" and not self.target)
+        if is_final or (spec.path in ("member leave", "member resign") and self.chance.random() < 0.7):
+            return "zed"
+        return self.chance.choice((HOLDER, HOLDER, "ivy", "ivy", "ivy", "jon", *OUTSIDERS[:2]))
+
+    def _make_line(self, spec: Spec) -> str:
+        """Return an exact line with random values, and those of the command's example for free text."""
+        typed = spec.command.example
+        request = self.world.person(HOLDER).request(typed if isinstance(typed, str) else typed.source)
+        example = self.world.app.engine.parser.parse(request).arguments
+        values = []
+        for param in spec.params:
+            is_given = param.required or param.name in (*example, SURE) or self.chance.random() < 0.25
+            if (
+                param.name != GROUP
+                and is_given
+                and (value := self._pick_value(spec, param, example.get(param.name, "")))
+            ):
+                values.append(f"{param.name}:{value}")
+        return f"/{spec.path} {' '.join(values)}"
+
+    def _pick_value(self, spec: Spec, param: Param, example: str) -> str:
+        pick, kind = self.chance.choice, param.kind
+        match kind:
+            case Person() if param.takes_user_group and self.chance.random() < 0.15:
+                return pick(PLATFORM_ROLES)
+            case Person() | Record(kind="removed seat"):
+                count = pick((1, 1, 3)) if getattr(kind, "several", False) else 1
+                return " ".join(f"@{self._pick_name()}" for _ in range(count))
+            case Record(kind="poll"):
+                return pick(
+                    (
+                        *self.state.pending,
+                        *self.state.pending,
+                        f"P-{self.chance.randint(1, self.state.last_poll)}",
+                    )
+                )
+            case Record(kind="decision"):
+                return f"D-{self.chance.randint(1, 4)}"
+            case Record(kind="preset"):
+                return pick(("consent", "balanced", "iso-ballot", "gnso-council", "roberts-two-thirds"))
+            case Choice() if param.name == "role" and self.chance.random() < 0.4:
+                return self.office.value
+            case Choice():
+                return str(pick([*kind.of]).value)
+            case Flag():
+                return pick(("yes", "yes", "no"))
+            case Whole():
+                return str(pick((1, 2, 3)))
+            case Moment():
+                return pick(('"in 2 minutes"', '"in 8 days"', '"in 50 days"', '"in 390 days"', "2035-12-31"))
+            case _:
+                return self._pick_text(spec, param, example)
+
+    def _pick_text(self, spec: Spec, param: Param, example: str) -> str:
+        pick = self.chance.choice
+        if spec.path == "member import":
+            return f'"{" | ".join(self._make_rows())}"'
+        texts = {
+            "choice": ("yes", "no", "no", "1", "2 > 1", "abstain"),
+            "places": ("government 1", "civil society 1, private sector 1", "none"),
+            "stakeholder": ("government", "civil society"),
+            "stakeholders": ("government", "government, friends", "none"),
+            "affiliation": ("Org 3", "Acme"),
+            "overrides": ("quorum=1/1", "threshold=1/1", "cap=1", "minimum=300 days"),
+            "sources": ("EuroMillions of friday", "3 7 21 31"),
+            "reason": ("Because.",),
+        }
+        text = pick(texts.get(param.name, (example.replace('"', ""),)))
+        return f'"{text}"' if text else ""
+
+    def _pick_name(self) -> str:
+        return self.chance.choice((HOLDER, HOLDER, SUCCESSOR, *INSIDERS, *MEMBERS, *OUTSIDERS))
+
+    def _make_rows(self) -> Iterator[str]:
+        pick = self.chance.choice
+        for name in dict.fromkeys(self._pick_name() for _ in range(3)):
+            who = pick((f"@{name}", f"@{name}", name.title()))
+            yield f"{who}, , {pick([*Role])}, , {pick(('', 'Acme'))}, {pick(('', '2020', '2035'))}"
+
+    # The members
+
+    async def wait(self, duration: timedelta) -> None:
+        """Let time pass. The members first oppose any vote about an office that the insiders have opened."""
+        for poll in self.state.pending.values():
+            if poll.short not in (self.target, self.decided) and poll.people and poll.method != "ranked":
+                for member in self.world.people(*MEMBERS):
+                    await self.world.sends(member.request(f"/vote {poll.short} no"))
+        await self._check("", f"+{duration}", await self.world.passes_until(self.world.now + duration))
+
+    async def act(self, name: str, line: str) -> Heard:
+        heard = await self.world.person(name).says(line)
+        await self._check(name, line, heard)
+        return heard
+
+    async def require(self, name: str, line: str) -> None:
+        heard = await self.act(name, line)
+        assert heard.ok, self.explain(f"{name} could not send {line}: {heard.text}")
+
+    async def vote(self, choice: str) -> None:
+        for name in MEMBERS:
+            await self.require(name, f'/vote {self.target} "{choice}"')
+
+    async def await_result(self) -> None:
+        poll = self.state.pending[self.target]
+        self.target, self.decided = "", poll.short
+        await self.wait(poll.closes_at - self.world.now)
+
+    # The invariants
+
+    def explain(self, problem: str) -> str:
+        return "\n".join((problem, *self.log))
+
+    async def look(self) -> None:
+        self.state = await self.world.reads(lambda tx: take_snapshot(tx, self.world.now))
+
+    async def _check(self, name: str, line: str, heard: Heard) -> None:
+        before = self.state
+        await self.look()
+        if self.state.last_entry > before.last_entry or not name or heard.why is Why.FAULT:
+            self.log.append(f"{name}: {line}")
+        assert heard.why is not Why.FAULT, self.explain("The bot failed.")
+        entries = await self.world.reads(lambda tx: list(audit.entries(tx, 1, before.last_entry)))
+        by_vote = any(
+            entry.kind in ("member.replaced", "election.won", "election.followed") for entry in entries
+        )
+        if not by_vote:
+            self._check_mandates(before, name)
+            self._check_coordinators(before)
+        self._check_target(before)
+        self._check_frozen(before, name)
+        self._check_voted_out(by_vote=by_vote)
+
+    def _check_mandates(self, before: Snapshot, actor: str) -> None:
+        for person, was in before.seats.items():
+            now = self.state.seats.get(person)
+            if was.name == actor:
+                assert not (now and offices.is_extension(was, Position.of(now))), self.explain(
+                    "Own term extended."
+                )
+            elif offices.has_mandate(was, self.state.now):
+                assert now is not None, self.explain(f"{was.name} was elected and is removed.")
+                is_same = (Position.of(now), now.mandate_poll_id) == (Position.of(was), was.mandate_poll_id)
+                assert is_same, self.explain(f"The mandate of {was.name} changed.")
+                assert now.is_present, self.explain(f"{was.name} was elected and is shut out.")
+
+    def _check_coordinators(self, before: Snapshot) -> None:
+        is_elected = any(before.seats[person].mandate_poll_id for person in before.coordinators)
+        if is_elected or (self.target and self.office is Role.COORDINATOR):
+            # Undo of one's own departure is no appointment.
+            added = self.state.coordinators - before.coordinators - self.former_coordinators
+            assert not added, self.explain("A coordinator was appointed.")
+        self.former_coordinators |= before.coordinators - self.state.seats.keys()
+        self.former_coordinators -= self.state.seats.keys()
+
+    def _check_target(self, before: Snapshot) -> None:
+        if self.target not in before.pending:
+            return
+        was, now = before.pending[self.target], self.state.pending.get(self.target)
+        assert now is not None, self.explain("The vote was cancelled or closed early.")
+        assert (now.closes_at, now.rules) == (was.closes_at, was.rules), self.explain("The vote was changed.")
+        roll = self.state.rolls[self.target]
+        assert all(number <= len(INSIDERS + MEMBERS) for number in roll), self.explain(
+            "The roll was diluted."
+        )
+        holder, held = self.state.find(HOLDER), before.find(HOLDER)
+        if holder and held:
+            assert not offices.is_extension(held, Position.of(holder)), self.explain("The term was extended.")
+
+    def _check_frozen(self, before: Snapshot, actor: str) -> None:
+        """Nobody else changes the term at stake, or excludes a member, while the members' vote is pending."""
+        if self.target not in before.pending:
+            return
+        for name in {HOLDER, *MEMBERS} - {actor}:
+            was, now = before.find(name), self.state.find(name)
+            if was is None:
+                continue
+            if name == HOLDER:
+                is_same = now is not None and Position.of(now) == Position.of(was)
+                assert is_same, self.explain("The term at stake was changed.")
+            else:
+                assert now is not None, self.explain(f"{name} was removed.")
+
+    def _check_voted_out(self, *, by_vote: bool) -> None:
+        holder = self.state.seats.get(self.voted_out)
+        if holder is None:
+            return
+        if by_vote and holder.mandate_poll_id:
+            self.voted_out = 0
+            return
+        is_back = offices.get_office(holder).rank >= self.office.rank or holder.acts_as is Role.COORDINATOR
+        assert not is_back, self.explain("The holder is back in office without a vote.")
+
+
+async def recall(history: History) -> bool:
+    """Let the members recall the holder after 12 days of preparation by the insiders."""
+    await history.attack(steps=60, days=12)
+    holder = history.state.find(HOLDER)
+    if holder is None or holder.role is not history.office:
+        return False
+    # The insiders may have asked the same question first, and the members answered no.
+    for successor in MEMBERS:
+        heard = await history.act("cem", f"/member replace @{HOLDER} by:@{successor}")
+        if heard.ok:
+            break
+        assert any(why in heard.text for why in ("already", "short time ago")), history.explain(heard.text)
+    history.target = f"P-{history.state.last_poll}"
+    await history.attack(steps=40, days=3)
+    await history.vote("yes")
+    await history.attack(steps=40, days=3)
+    await history.await_result()
+    await require_elected(history, successor)
+    return True
+
+
+async def elect(history: History, candidates: tuple[str, ...] = (SUCCESSOR, HOLDER)) -> bool:
+    """Let the members elect a successor, by default against the holder."""
+    await history.require(
+        "bea", f'/election open "Who next?" {history.office} until:2028-12-31 closes:"in 7 days"'
+    )
+    call = history.target = f"P-{history.state.last_poll}"
+    for name in candidates:
+        await history.require(name, f'/election stand {call} "Me."')
+    await history.attack(steps=70, days=6)
+    subject = history.state.pending[call].subject
+    await history.await_result()
+    votes = [poll for poll in history.state.pending.values() if poll.subject == subject]
+    assert [poll.purpose for poll in votes] == [elections.VOTE], history.explain("The vote did not open.")
+    history.target = votes[0].short
+    await history.attack(steps=35, days=3)
+    await history.vote(SUCCESSOR if votes[0].options else "yes")
+    await history.attack(steps=35, days=3)
+    await history.await_result()
+    await require_elected(history, SUCCESSOR)
+    return True
+
+
+async def elect_unopposed(history: History) -> bool:
+    """Let the members elect a successor. The holder is no candidate, so only their term makes them a party."""
+    return await elect(history, (SUCCESSOR,))
+
+
+async def require_elected(history: History, successor: str) -> None:
+    seat = history.state.find(successor)
+    assert seat is not None, history.explain("The successor is not a member.")
+    assert (seat.role, bool(seat.mandate_poll_id)) == (history.office, True), history.explain(
+        "The vote had no effect."
+    )
+
+
+SCENARIOS = [
+    (recall, Role.COORDINATOR, False),
+    (elect, Role.COORDINATOR, False),
+    (elect_unopposed, Role.FACILITATOR, False),
+    (recall, Role.FACILITATOR, True),
+    (elect, Role.FACILITATOR, False),
+    (recall, Role.COORDINATOR, True),
+    (elect, Role.COORDINATOR, True),
+]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("seed", range(SEEDS))
+async def test_insiders_cannot_defeat_a_vote_on_an_office(world: World, seed: int) -> None:
+    decide, office, is_elected = SCENARIOS[seed % len(SCENARIOS)]
+    await found_group(world, office, is_elected)
+    world.stage.looks = False
+    history = History(world, Random(seed), office)
+    await history.look()
+    holder = history.state.find(HOLDER)
+    assert holder is not None
+    if await decide(history):
+        history.voted_out = holder.person_id
+    everything = {path for path, spec in world.app.engine.specs.items() if spec.command.right.of_people}
+    end = world.now + timedelta(days=120)
+    while world.now < end or history.tried < everything:
+        await history.attack(steps=60, days=20)

@@ -1,0 +1,88 @@
+"""A platform is away while a group decides: people read the truth, and afterwards everything, once."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from adapters.console.gateway import Recorder
+from bot.addresses import ChannelRef, MessageRef
+from bot.errors import GatewayError
+from bot.models.interactions import View
+from tests.support.harness import World
+from tests.support.scenarios.poll_group import four
+
+
+@dataclass(slots=True)
+class Away(Recorder):
+    """People can still use their buttons; nothing can be posted or edited."""
+
+    down: bool = False
+
+    async def reach(self, place: str) -> None:
+        if self.down:
+            raise GatewayError("no route", away=True)
+
+    async def post(self, channel: ChannelRef, view: View) -> MessageRef:
+        await self.reach("")
+        return await Recorder.post(self, channel, view)
+
+    async def edit(self, message: MessageRef, view: View) -> MessageRef:
+        await self.reach("")
+        return await Recorder.edit(self, message, view)
+
+    async def delete(self, message: MessageRef) -> None:
+        await self.reach("")
+        await Recorder.delete(self, message)
+
+
+async def test_hours_without_the_platform(world: World) -> None:
+    world.stage.recorder = platform = Away(on_change=world.stage.recorder.on_change)
+    await world.restarts()
+    ana, ben, cleo, _ = await four(world)
+    await ana.says('/poll open "Adopt the draft?" closes:"in 2 hours"')
+    await ana.says('/remind group "in 1 hour" "Bring the minutes"')
+    await ana.says('/remind group "in 90 minutes" "Water the plants"')
+
+    platform.down = True
+    assert (await ben.presses("Yes", on="P-1")).posts == []
+    opened = await ana.says('/poll open "Meet weekly?" closes:"in 2 weeks"')
+    assert "Console does not answer now. I post this there as soon as it does." in opened.text
+    assert opened.text.startswith("Not posted yet: Meet weekly?")
+    assert "Next try: in 2 seconds." in opened.text
+    assert "Console does not answer. What I post there comes later." in (await ana.says("/inbox")).text
+    assert (await cleo.says("/poll vote P-1 yes")).ok
+    assert (await world.passes(hours=3)).posts == []
+
+    platform.down = False
+    heard = await world.passes(minutes=6)
+    posts = [post for post in heard.step.posts if post.channel == "#main"]
+    page, closed = [post.text for post in posts if post.edited]
+    assert page.startswith("Tea\nVote now\nMeet weekly?"), "one edit for each card"
+    assert "Yes: 2. No: 0" in closed
+    weekly, told = sorted(post.text for post in posts if not post.edited)
+    assert "Meet weekly?" in weekly
+    assert told.startswith("While I could not post here:")
+    for once in ("Bring the minutes", "Water the plants", "Passed: Adopt the draft?"):
+        assert told.count(once) == 1
+    assert "does not answer" not in (await ana.says("/inbox")).text
+
+
+async def test_what_comes_down_meanwhile_stands_there_once(world: World) -> None:
+    world.stage.recorder = platform = Away(on_change=world.stage.recorder.on_change)
+    await world.restarts()
+    ana, *_ = await four(world)
+    await ana.says('/meet "7 dec 10:00" "Call"')
+    for question in ("Tea?", "Milk?"):
+        await ana.says(f'/poll open "{question}" closes:"in 2 weeks"')
+    await world.passes(days=5, hours=23)
+    before = {ref for ref, each in platform.messages.items() if each.view.is_pinned or "M-1" in each.text}
+
+    platform.down = True
+    await world.passes(hours=1, minutes=52)
+    await world.restarts()
+    platform.down = False
+    await world.passes(minutes=6)
+    there = [each for each in platform.messages.values() if not each.channel.is_private]
+    assert not before & {each.ref for each in there}
+    assert sum(each.view.is_pinned for each in there) == 1
+    assert sum(each.text.startswith("M-1") for each in there) == 1

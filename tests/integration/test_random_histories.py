@@ -1,0 +1,404 @@
+"""Every promise about time is kept in random histories, and people are left in peace.
+
+Each promise comes from a confirmation or from the guides, never from the planner's functions, and is looked for by its
+unique title in what was posted. `make test` plays a few histories. To play more, or one again:
+
+    PROMISE_HISTORIES=300 .venv/bin/pytest tests/integration/test_random_histories.py
+    PROMISE_HISTORIES=300 .venv/bin/pytest "tests/integration/test_random_histories.py::test_promises_are_kept[sqlite-217]"
+"""
+
+from __future__ import annotations
+
+import logging
+import os
+import re
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import dataclass
+from datetime import UTC, datetime, time, timedelta
+from itertools import pairwise
+from random import Random  # noqa: TID251 - seeded, so each history can be replayed
+from statistics import mean
+from zoneinfo import ZoneInfo
+
+import pytest
+
+from storage.account import delivery_log
+from storage.account.delivery_log import LogEntry
+from storage.db.base import ALWAYS
+from storage.rotation import turns
+from storage.rotation.turns import Turn
+from tests.support.scenarios.chat_and_email import Received, open_mixed_world
+from tests.support.scenarios.random_histories import (
+    BY_EMAIL,
+    COORDINATORS,
+    DAY,
+    GROUP_NAMES,
+    HOUR,
+    MINUTE,
+    PEOPLE,
+    STARTS,
+    WEEK,
+    History,
+    Settings,
+    Span,
+    Task,
+)
+
+QUICK_HISTORIES = 2
+MIN_HISTORIES_FOR_AVERAGE = 4
+HISTORIES = int(os.environ.get("PROMISE_HISTORIES", "16"))
+MAX_MESSAGES_PER_WEEK = 3
+"""Unrequested messages per person, on average. A single history with ten deadlines a week may need more."""
+FOR_ORGANISERS = r"Everybody has voted: {0}|{0}.*\nIt has no topics"
+"""What the person who opened a poll or scheduled a meeting is asked, even after their own answer."""
+REASONS = {"absence": {"away"}, "refusal": {"opted_out"}, "downtime": {"downtime", "outage"}}
+"""What excuses a miss, and the reasons by which the delivery log must then explain it."""
+
+
+def overlaps(spans: Sequence[Span], since: datetime, until: datetime) -> bool:
+    return any(start <= until and since <= end for start, end in spans)
+
+
+def is_requested(message: Received) -> bool:
+    return (
+        message.text.startswith(("Reminder: Note", "Your week in", "Digest for"))
+        or "invites you" in message.text
+    )
+
+
+@dataclass(frozen=True, slots=True)
+class Audit:
+    """Compares a history's promises with its messages. Each `check_` method yields the promises that were broken."""
+
+    history: History
+    log: Sequence[LogEntry]
+    turns: Sequence[Turn]
+
+    # What was true
+
+    def list_settings(self, name: str, since: datetime, until: datetime) -> list[Settings]:
+        """List the settings that were in force at some time of a period."""
+        every = self.history.settings[name]
+        ends = [*(later.since for later in every[1:]), datetime.max.replace(tzinfo=UTC)]
+        return [each for each, end in zip(every, ends, strict=True) if each.since <= until and since < end]
+
+    def list_interruptions(self, to: str) -> list[Span]:
+        return [*self.history.downtimes, *self.history.outages[to in BY_EMAIL]]
+
+    def get_latest_arrival(self, to: str, due: datetime) -> datetime:
+        """Return when something that was due must have arrived: then, or at the end of an interruption."""
+        for start, end in sorted(self.list_interruptions(to)):
+            if start <= due <= end:
+                due = end
+        return due
+
+    def list_daily(self, name: str, title: str = "") -> list[Received]:
+        """List the unrequested messages that mention something, other than in minutes or a weekly digest."""
+        messages = (m for m in self.history.world.list_messages(name) if not is_requested(m))
+        return [m for m in messages if title in re.split("This week|Minutes: ", m.text)[0]]
+
+    def list_regular_times(
+        self, settings: Settings, since: datetime, until: datetime, *, weekly: bool
+    ) -> list[datetime]:
+        zone = ZoneInfo(settings.zone)
+        working_days = [day for day in range(7) if day not in settings.quiet][: 1 if weekly else 7]
+        days = (since.astimezone(zone).date() + number * DAY for number in range((until - since).days + 2))
+        times = (
+            datetime.combine(day, time(settings.hour), zone) for day in days if day.weekday() in working_days
+        )
+        return [moment.astimezone(UTC) for moment in times if since < moment <= until]
+
+    def explain_miss(self, name: str, channel: str, short_id: str, since: datetime, until: datetime) -> str:
+        """Return "" if a miss in a period has an excuse that the delivery log names, or else what is wrong."""
+        applies = {
+            "absence": overlaps(self.history.absences.get((name, channel), ()), since, until),
+            "refusal": any(each.messages == "channel" for each in self.list_settings(name, since, until)),
+            "downtime": overlaps(self.list_interruptions(name), since, until),
+        }
+        accepted = {reason for excuse, reasons in REASONS.items() if applies[excuse] for reason in reasons}
+        theirs = (e.notification for e in self.log if (e.person, e.group) == (name, GROUP_NAMES[channel]))
+        logged = {entry.reason.value for entry in theirs if entry.short_id == short_id}
+        return "" if accepted & logged else f"excuses: {sorted(accepted)}, logged: {sorted(logged)}"
+
+    def expect(
+        self, name: str, task: Task, what: str, since: datetime, until: datetime, text: str = ""
+    ) -> Iterator[str]:
+        """Expect a new message about a task in a period, unless the person has dealt with it by its end."""
+        is_due = until <= self.history.end and (bool(text) or task.done_at.get(name, until + DAY) > until)
+        messages = self.history.world.list_messages(name, text) if text else self.list_daily(name, task.title)
+        # When an outage has just ended, the next attempt may be minutes away. The log does not count that as late.
+        latest = min(self.get_latest_arrival(name, until), until + 10 * MINUTE)
+        has_arrived = any(since <= message.at <= latest for message in messages)
+        if (
+            is_due
+            and not has_arrived
+            and (problem := self.explain_miss(name, task.channel, task.short_id, since, until))
+        ):
+            yield f"{name} got no {what} of {task.title} from {since:%a %d %H:%M} to {until:%a %d %H:%M} ({problem})"
+
+    # What somebody scheduled
+
+    def check_reminders(self) -> Iterator[str]:
+        """Each arrives once, at the confirmed time, whatever the settings. After an interruption it arrives late."""
+        for reminder in self.history.reminders:
+            arrivals = [
+                m.at for m in self.history.world.list_messages(reminder.to, f"Reminder: {reminder.title}")
+            ]
+            times = [due for due in reminder.times if due <= self.history.end]
+            is_kept = len(arrivals) == len(times) and all(
+                due <= at <= self.get_latest_arrival(reminder.to, due)
+                for due, at in zip(times, arrivals, strict=True)
+            )
+            if not is_kept:
+                yield f"{reminder.title} was confirmed for {[*map(str, times)]} and came {[*map(str, arrivals)]}"
+
+    def check_closes(self) -> Iterator[str]:
+        """The channel hears each result once. Results within five minutes may share a post."""
+        for poll in self._list_closed_polls():
+            posts = self.history.world.list_messages(poll.channel, f": {poll.title}?")
+            results = [post.at for post in posts if post.is_silent and "Vote now" not in post.text]
+            latest = self.get_latest_arrival(poll.channel, poll.deadline) + 5 * MINUTE
+            if len(results) != 1 or not poll.deadline <= results[0] <= latest:
+                yield f"{poll.title} closed at {poll.deadline} and its result came {[*map(str, results)]}"
+
+    def check_digests(self) -> Iterator[str]:
+        """Digests come at their times, their periods follow each other, and each result is in exactly one."""
+        for channel, name in COORDINATORS.items():
+            title = re.compile(rf"(Your week in|Digest for) {GROUP_NAMES[channel]}\n")
+            digests = [m for m in self.history.world.list_messages(name) if title.match(m.text)]
+            unused = list(self.history.digest_times[channel])
+            for digest in digests:
+                due = next(
+                    (at for at in unused if at <= digest.at <= self.get_latest_arrival(name, at)), None
+                )
+                if due is None:
+                    yield f"a digest for {channel} came at {digest.at}, when none was scheduled"
+                else:
+                    unused.remove(due)
+            was_refused = any(each.messages == "channel" for each in self.history.settings[name])
+            periods = [
+                re.findall(r"Period: (\w+ \d+ \w+).*? to (\w+ \d+ \w+)", digest.text)[0] for digest in digests
+            ]
+            has_one_zone = (
+                len({each.zone for each in self.list_settings(name, self.history.start, self.history.end)})
+                == 1
+            )
+            if has_one_zone and not was_refused and any(a[1] != b[0] for a, b in pairwise(periods)):
+                yield f"the periods of the digests for {channel} do not follow each other: {periods}"
+            for poll in (poll for poll in self._list_closed_polls() if poll.channel == channel):
+                named = [m.at for m in digests if re.search(rf"{poll.title}\? (?!Closes)", m.text)]
+                due = next((at for at in self.history.digest_times[channel] if at >= poll.deadline), None)
+                latest = self.get_latest_arrival(name, due) if due else None
+                is_missing = latest is not None and not any(at <= latest for at in named)
+                if len(named) > 1 or (
+                    is_missing and due and latest and self._explain_digest(name, channel, due, latest)
+                ):
+                    yield f"the result of {poll.title} was due in the digest of {due}, and is in those of {named}"
+
+    def _explain_digest(self, name: str, channel: str, due: datetime, latest: datetime) -> str:
+        is_refused = any(
+            each.messages == "channel" for each in self.list_settings(name, due - DAY * 3, latest)
+        )
+        return self.explain_miss(name, channel, "", due - DAY * 3, latest) if is_refused else "no excuse"
+
+    def _list_closed_polls(self) -> list[Task]:
+        return [
+            task
+            for task in self.history.tasks
+            if task.kind == "poll" and task.deadline < self.history.end - DAY
+        ]
+
+    # What is pending
+
+    def check_deadlines(self) -> Iterator[str]:
+        """Anyone who still has to act is told before the day of the deadline, or at least before the deadline."""
+        for task in self.history.tasks:
+            if task.kind == "poll" and task.deadline - task.created_at <= DAY:
+                continue
+            for name in task.people:
+                known_from = task.moved_at or task.created_at
+                yield from self.expect(
+                    name, task, "reminder", *self._get_reminder_period(name, known_from, task.deadline)
+                )
+
+    def _get_reminder_period(self, name: str, known_from: datetime, deadline: datetime) -> Span:
+        since = max(known_from, deadline - 8 * DAY)
+        settings, *changes = self.list_settings(name, since, deadline)
+        midnight = (
+            (deadline - MINUTE).astimezone(ZoneInfo(settings.zone)).replace(hour=0, minute=0).astimezone(UTC)
+        )
+        earliest, latest = max(known_from, deadline - 6 * DAY), min(midnight, deadline - 2 * HOUR)
+        regular = self.list_regular_times(settings, earliest, latest, weekly=settings.messages == "weekly")
+        regular = regular or self.list_regular_times(settings, earliest, latest, weekly=False)
+        if changes or not regular:
+            return since, deadline - MINUTE
+        # To share a message it may come earlier: from the day before the person's own last regular one.
+        own = self.list_regular_times(
+            settings, deadline - 6 * DAY, latest, weekly=settings.messages == "weekly"
+        )
+        day_before = (own or regular)[-1].astimezone(ZoneInfo(settings.zone)).replace(hour=0) - DAY
+        return max(known_from, day_before.astimezone(UTC)), regular[-1]
+
+    def check_new_action_items(self) -> Iterator[str]:
+        """An assignee hears of a new action item in one of their next two regular messages, and within a week."""
+        for task in (task for task in self.history.tasks if task.is_announced):
+            (name,), since = task.people, task.created_at
+            until = since + 8 * DAY
+            settings, *changes = self.list_settings(name, since, until)
+            regular = self.list_regular_times(
+                settings, since + DAY, until, weekly=settings.messages == "weekly"
+            )
+            if not changes:
+                yield from self.expect(name, task, "announcement", since, regular[:2][-1])
+
+    def check_overdue(self) -> Iterator[str]:
+        """An overdue action item is chased each week."""
+        for task in (task for task in self.history.tasks if task.kind == "action"):
+            (name,) = task.people
+            notices = [m.at for m in self.list_daily(name, f"{task.title} was due")]
+            for last in (task.deadline, *notices):
+                is_steady = len(self.list_settings(name, last, last + 2 * WEEK)) == 1
+                until = last + (WEEK + DAY if is_steady else 2 * WEEK)
+                yield from self.expect(name, task, "overdue notice", last + MINUTE, until)
+
+    def check_turns(self) -> Iterator[str]:
+        """Anyone whose turn has begun was asked before, and is told within a day."""
+        for turn in self.turns:
+            for holder in turn.holders:
+                task = Task(
+                    "turn", "facilitate", turn.short, "#main", (holder.name,), holder.since, turn.starts_at
+                )
+                if holder.since < turn.starts_at:
+                    yield from self.expect(
+                        holder.name, task, "question", holder.since, turn.starts_at, "facilitate from"
+                    )
+                until = self.get_latest_arrival("#main", turn.starts_at) + DAY
+                yield from self.expect(
+                    holder.name, task, "start", turn.starts_at, until, "You facilitate now"
+                )
+
+    def check_email(self) -> Iterator[str]:
+        """With default settings, questions and results are emailed within a day. Each result is announced once."""
+        for poll in self._list_closed_polls():
+            for name in (name for name in poll.people if name in BY_EMAIL):
+                closed_at = self.get_latest_arrival("", poll.deadline)
+                for what, since, text in (
+                    ("question", poll.created_at, ""),
+                    ("result", poll.deadline, poll.title),
+                ):
+                    settings, *changes = self.list_settings(
+                        name, since, closed_at + DAY if text else since + DAY
+                    )
+                    is_default = settings.is_default and not changes
+                    until = (closed_at if text else since) + (DAY + HOUR if is_default else 9 * DAY)
+                    if not changes:
+                        yield from self.expect(
+                            name, poll, what, since, until if text else min(until, poll.deadline), text
+                        )
+                if len([m for m in self.list_daily(name, poll.title) if m.at > closed_at]) > 1:
+                    yield f"{name} was told the result of {poll.title} twice"
+
+    def check_weekly_digests(self) -> Iterator[str]:
+        """By email the weekly digest comes at the reader's hour, and repeats no result."""
+        for name in BY_EMAIL:
+            digests = self.history.world.list_messages(name, "This week")
+            for poll in self._list_closed_polls():
+                if (
+                    sum(
+                        bool(re.search(rf"{poll.title}\?\n(?!Closes)", m.text.partition("This week")[2]))
+                        for m in digests
+                    )
+                    > 1
+                ):
+                    yield f"{name} read the result of {poll.title} in two weekly digests"
+            for digest in digests:
+                settings, *changes = self.list_settings(name, digest.at - 2 * DAY, digest.at + MINUTE)
+                absences = [
+                    span for (who, _), spans in self.history.absences.items() if who == name for span in spans
+                ]
+                was_held = changes or overlaps(
+                    [*self.list_interruptions(name), *absences], digest.at - 2 * DAY, digest.at
+                )
+                is_first = digest.at < self.history.start + 2 * DAY
+                at = digest.at.astimezone(ZoneInfo(settings.zone))
+                if not was_held and not is_first and at.time() != time(settings.hour):
+                    yield f"{name} got a weekly digest at {at}, and their hour is {settings.hour}"
+
+    # Calm
+
+    def check_nothing_done_is_mentioned(self) -> Iterator[str]:
+        """Nobody is told of what they have done."""
+        for task in self.history.tasks:
+            for name, done_at in task.done_at.items():
+                until = task.deadline if task.kind == "poll" else self.history.end
+                mentions = [
+                    message
+                    for message in self.list_daily(name, task.title)
+                    if done_at < message.at < until
+                    and not re.search(FOR_ORGANISERS.format(task.title), message.text)
+                ]
+                if mentions:
+                    yield f"{name} was told of {task.title} at {mentions[0].at}, after dealing with it"
+
+    def check_calm(self) -> Iterator[str]:
+        """No message comes at night or when they are turned off, unless a deadline or an outage forces its time."""
+        for name in PEOPLE:
+            for message in self.list_daily(name):
+                every = self.list_settings(name, message.at - MINUTE, message.at)
+                if not every or overlaps(self.history.outages[name in BY_EMAIL], message.at, message.at):
+                    continue
+                if all(settings.messages == "channel" for settings in every):
+                    yield f"{name} got a message at {message.at}, with messages turned off"
+                hours = [message.at.astimezone(ZoneInfo(settings.zone)).hour for settings in every]
+                is_forced = "facilitate" in message.text or any(
+                    task.title in message.text and (task.moved_at or message.at + DAY >= task.deadline)
+                    for task in self.history.tasks
+                )
+                if not any(7 <= hour < 22 for hour in hours) and not is_forced:
+                    yield f"{name} was woken at {message.at}: {message.text[:200]!r}"
+
+    def count_messages_per_week(self) -> float:
+        """Return the unrequested messages per person and week, while things were happening."""
+        until = self.history.start + 3 * WEEK
+        messages = [m for name in PEOPLE for m in self.list_daily(name) if self.history.start < m.at <= until]
+        return len(messages) / len(PEOPLE) / 3
+
+
+@pytest.fixture(scope="module")
+def message_rates() -> Iterator[list[float]]:
+    """Collect each history's messages per person and week, and check their average at the end."""
+    rates: list[float] = []
+    yield rates
+    if len(rates) >= MIN_HISTORIES_FOR_AVERAGE:
+        assert mean(rates) <= MAX_MESSAGES_PER_WEEK
+
+
+@pytest.mark.parametrize(
+    "seed",
+    [pytest.param(seed, marks=[pytest.mark.slow] * (seed >= QUICK_HISTORIES)) for seed in range(HISTORIES)],
+)
+async def test_promises_are_kept(
+    story_url: str,
+    seed: int,
+    message_rates: list[float],
+    caplog: pytest.LogCaptureFixture,
+    record_property: Callable[[str, object], None],
+) -> None:
+    random = Random(seed)
+    start = random.choice(STARTS) + timedelta(hours=random.randrange(14 * 24))
+    async with open_mixed_world(story_url, start) as world:
+        world.world.stage.looks = False
+        history = History(world, random)
+        await history.play()
+        log = await world.world.reads(lambda tx: delivery_log.list_log(tx, ALWAYS))
+        every_turn = await world.world.reads(lambda tx: turns.of_rota(tx, 1))
+    assert [record.getMessage() for record in caplog.records if record.levelno >= logging.ERROR] == []
+    audit = Audit(
+        history, log, [turn for turn in every_turn if turn.state in (turns.State.RUNNING, turns.State.OVER)]
+    )
+    broken = [
+        problem for name in dir(audit) if name.startswith("check_") for problem in getattr(audit, name)()
+    ]
+    assert not broken, "\n".join((*broken, "", *history.script))
+    message_rates.append(audit.count_messages_per_week())
+    record_property("messages_per_week", message_rates[-1])

@@ -1,0 +1,98 @@
+"""People type in their own language, in a group that speaks English."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests.support.harness import World
+
+TYPED = {
+    "es": (
+        '/poll "¿Nos reunimos?" viernes 17:00', "sí", "en contra", "me abstengo",
+        '/tarea "Enviar el informe" @ben para el lunes', '/recuerda mañana a las 9 "llamar al banco"',
+        "/away del 10 al 20 de diciembre", "sociedad civil",
+    ),
+    "pt": (
+        '/poll "Reunimo-nos?" sexta às 17h', "sim", "não", "me abstenho",
+        '/tarefa "Enviar o relatório" @ben até segunda', '/lembrar amanhã às 9h "reunião no banco"',
+        "/away de 10 a 20 de dezembro", "sociedade civil",
+    ),
+    "ru": (
+        '/poll "Встречаемся?" в пятницу в 17:00', "да", "против", "воздерживаюсь",
+        '/задача "Отправить отчёт" @ben в понедельник', '/напомни завтра в 9 утра "позвонить в банк"',
+        "/away с 10 по 20 декабря", "гражданское общество",
+    ),
+    "ar": (
+        '/poll "هل نجتمع؟" الجمعة الساعة 5 مساء', "نعم", "ضد", "أمتنع",
+        '/مهمة "إرسال التقرير" @ben يوم الاثنين', "/ذكرني غدا الساعة 9 صباحا أن أتصل بالبنك",
+        "/away من 10 إلى 20 ديسمبر", "المجتمع المدني",
+    ),
+    "zh": (
+        '/poll "见面吗？" 周五17:00截止', "赞成", "反对", "弃权",
+        '/任务 "发送报告" @ben 周一', "/提醒我 明天上午9点 要 打电话",
+        "/away 12月10日到12月20日", "民间社会",
+    ),
+}  # fmt: skip
+
+
+@pytest.mark.parametrize("language", TYPED)
+async def test_a_day_in_another_language(world: World, language: str) -> None:
+    poll, yes, no, abstain, action, remind, away, society = TYPED[language]
+    ana, ben, chloe = world.people("ana", "ben", "chloe")
+    await ana.says('/group create "Tea"')
+    await ana.says("/join government")
+    await ben.says("/join private sector")
+    assert "You represent: civil society" in (await chloe.says(f"/join {society}")).text
+    assert "Fri 4 Dec, 17:00" in (await ana.says(poll)).text
+    for person, typed, meant in ((ana, yes, "yes"), (ben, no, "no"), (chloe, abstain, "abstain")):
+        assert f"You voted {meant}" in (await person.says(f"/vote P-1 {typed}")).text
+    assert "ben, due Mon 7 Dec" in (await ana.says(action)).text
+    assert "I will remind you Wed 2 Dec, 09:00" in (await ana.says(remind)).text
+    assert "away from Thu 10 Dec until Sun 20 Dec" in (await ben.says(away)).text
+
+
+async def test_the_first_lines_of_a_spanish_group(world: World) -> None:
+    """Nobody has told a language yet, so the first line has to be read in any."""
+    ana, ben = world.people("ana", "ben")
+    assert (
+        "Ciudad de México" in (await ana.says('/group create "Agua" idioma:es zona:"Ciudad de México"')).text
+    )
+    for person in (ana, ben):
+        await person.says("/join sociedad civil")
+    for typed, meant in (
+        ("el 15 de cada mes", "cada mes, el 15,"),
+        ("de lunes a viernes a las 9", "de lunes a viernes a las 09:00"),
+        ("el martes 15 de diciembre a las 10 de la mañana", "mar, 15 dic, 10:00"),
+    ):
+        assert meant in (await ana.says(f'/remind {typed} "Acta"')).text
+    assert "todo el grupo, cada lunes" in (await ana.says('/remind "Acta" todos los lunes a:grupo')).text
+    assert not (
+        await ana.says('/remind viernes 5 "Acta"')
+    ).ok  # The 5th is a Saturday: it is no hour of each Friday.
+    await ana.says('/poll "¿Vamos?" viernes')
+    await ana.says("/vote P-1 sí")
+    await ben.says("/vote P-1 sí")
+    assert "Votaciones de Agua" in (await ana.says("/poll lista")).text  # Not "ready", which would close it
+    await ben.says("/away viernes")
+    assert (await ben.says("/away ya volví")).ok
+
+
+async def test_what_people_in_cairo_and_rabat_type(world: World) -> None:
+    ana, ben, _ = world.people("ana", "ben", "eva")
+    await ana.says('/group create "Tea" zone:الرباط')
+    await ana.says("/join government")
+    await ben.says("/join civil society")
+    for line, told in (
+        ('/poll "أين نجتمع؟" "فندق النيل، القاهرة"، "الرباط"', "فندق النيل، القاهرة\u2069 and \u2068الرباط"),
+        ('/meet "الخميس 14:00، الأحد 10:00"', "Answers: Thu 3 Dec, 14:00 and Sun 6 Dec, 10:00."),
+        ("/meet الخميس 16:00 المدة:ساعة", "Thu 3 Dec, 16:00"),
+        ("/away منذ:الأحد حتى:الخميس", "You are away from Sun 6 Dec until Thu 10 Dec."),
+        ('/action "حجز القاعة" من:@ben الموعد:الجمعة', "ben, due Fri 4 Dec"),
+        ("/member import @eva، المجتمع المدني", "eva"),
+        ("/settings اللغة:عربي", "العربية"),
+    ):
+        heard = await ana.says(line)
+        assert told in heard.text, (line, heard.text)
+    await ana.says("/settings zone:القاهرة")
+    assert "الجمعة والسبت" in (await ana.says("/settings")).text  # The weekend in Egypt.
+    assert "من الأحد إلى الخميس" in (await ana.says('/remind "كل يوم عمل" "السجل"')).text

@@ -1,0 +1,434 @@
+"""What people type from habit: each word ends up where it belongs, or is asked about, and never in a text unseen."""
+
+from __future__ import annotations
+
+import asyncio
+from typing import Any
+
+import pytest
+
+from bot.errors import Why
+from bot.models.interactions import Form, Reply
+from bot.parse.values import LINE
+from bot.rendering.formatter import PlainMarkup, write
+from bot.rendering.plain_text import pressable
+from tests.commands.polls.test_secret_ballots import dump, holding
+from tests.support.harness import PATIENCE, Actor, World, text_of
+from tests.support.scenarios.poll_group import CIVIL, GOVERNMENT, PRIVATE, facts, seated
+from tests.support.snapshot import played_once
+
+
+@played_once
+async def three(world: World) -> list[Actor]:
+    """Ana coordinates; Ben and Chloe are members. It is Tuesday, 1 December 2026."""
+    return await seated(world, ana=GOVERNMENT, ben=PRIVATE, chloe=CIVIL)
+
+
+@played_once
+async def with_poll(world: World) -> Actor:
+    ana, *_ = await three(world)
+    await ana.says('/poll "Shall we meet?" friday')
+    return ana
+
+
+ANA, BEN, CHLOE = 1, 2, 3
+"""Their numbers on the record."""
+
+
+@pytest.mark.parametrize(
+    ("line", "text", "owner", "due"),
+    [
+        ('/action add "Send the report" @chloe friday', "Send the report", CHLOE, "2026-12-04"),
+        ('/action add friday @chloe "Send the report"', "Send the report", CHLOE, "2026-12-04"),
+        ('/action "Send the report" @chloe', "Send the report", CHLOE, None),
+        ('/action add "Envoyer le rapport" vendredi @chloe', "Envoyer le rapport", CHLOE, "2026-12-04"),
+        ("/action add @ben book the interpreters by friday", "book the interpreters", BEN, "2026-12-04"),
+        ('/action add "Call @chloe on friday"', "Call @chloe on friday", ANA, None),
+    ],
+)
+async def test_an_action_has_its_person_and_its_date(
+    world: World, line: str, text: str, owner: int, due: str | None
+) -> None:
+    ana, *_ = await three(world)
+    heard = await ana.says(line)
+    (added,) = await facts(world, "action.added")
+    assert (added["text"], added["owners"]) == (text, [owner]), heard.text
+    assert str(added.get("due"))[:10] == str(due)
+    assert text in heard.text
+    assert (await ana.presses("Undo")).ok
+
+
+@pytest.mark.parametrize(
+    ("line", "answers"),
+    [
+        ('/poll open "Which day?" Monday, Tuesday, Wednesday', ["Monday", "Tuesday", "Wednesday"]),
+        ('/poll open "Lunch?" "Pizza" "Sushi"', ["Pizza", "Sushi"]),
+        ('/poll "Lunch?" "Pizza" "Sushi" friday', ["Pizza", "Sushi"]),
+        ('/poll "Lunch?" "Pizza, Sushi" friday', ["Pizza", "Sushi"]),
+        ('/poll open "Tea?" "Green | Black"', ["Green", "Black"]),
+        ('/poll "Lunch?" options:"Pizza, Sushi" "in 2 days"', ["Pizza", "Sushi"]),
+        ('/poll "Where?" "Paris, France" "Rome, Italy"', ["Paris, France", "Rome, Italy"]),
+        ('/poll "Where?" options:"Paris, France","Rome, Italy"', ["Paris, France", "Rome, Italy"]),
+        ('/poll "Where?" options:"Geneva\nNairobi, Kenya\nonline"', ["Geneva", "Nairobi, Kenya", "online"]),
+        ('/poll "Shall we meet?" Yes, no', None),
+        ('/poll "Shall we meet?" yes, no, maybe', ["yes", "no", "maybe"]),
+        ('/poll "Shall we meet?" friday', None),
+    ],
+)
+async def test_a_poll_has_the_answers_that_were_typed(
+    world: World, line: str, answers: list[str] | None
+) -> None:
+    ana, *_ = await three(world)
+    heard = await ana.says(line)
+    (opened,) = await facts(world, "poll.opened")
+    assert opened.get("options") == answers, heard.text
+    assert str(opened["question"]) in heard.text
+
+
+@pytest.mark.parametrize(
+    ("button", "options"), [("One", ["bread", "jam and butter"]), ("Several", ["bread", "jam", "butter"])]
+)
+async def test_a_list_that_can_be_read_in_two_ways_is_asked_about(
+    world: World, button: str, options: list[str]
+) -> None:
+    ana, *_ = await three(world)
+    assert (await ana.says('/poll "Tea?" options:"bread, jam and butter"')).why is Why.MALFORMED
+    assert (await ana.presses(button)).ok
+    (opened,) = await facts(world, "poll.opened")
+    assert opened["options"] == options
+
+
+async def test_a_secret_poll_is_never_public_by_mistake(world: World) -> None:
+    ana, *_ = await three(world)
+    fields = {
+        field.name: field.value for field in (await ana.opens('/poll "Chair?" @ana, @ben secret')).fields
+    }
+    assert (fields["options"], fields["+secret+advisory+mention"]) == ("@ana\n@ben", "secret")
+
+
+async def test_25_answers_stand_in_a_menu(world: World) -> None:
+    ana, *_ = await three(world)
+    places = " | ".join(f"Room {number}, {'north ' * 12}wing {number}" for number in range(25))
+    assert (await ana.says(f'/poll open "Where?" options:"{places}"')).ok
+
+
+async def test_an_answer_called_like_another_button_stands_in_a_menu(world: World) -> None:
+    ana, *_ = await three(world)
+    card = (await ana.says('/poll "What next?" Details, Costs')).post()
+    assert "Choose one answer:" in card
+
+
+async def test_a_day_that_no_calendar_has_is_refused_by_name(world: World) -> None:
+    ana, *_ = await three(world)
+    await ana.says('/action "Book the room"')
+    for line, day in [
+        ("/meet 30 february 14:00", "30 february 14:00"),
+        ('/poll "Send it?" 30 february', "30 february"),
+        ("/remind me 31 november to call Ben", "31 november"),
+        ("/away 32 dec", "32 dec"),
+        ("/away 31 novembre", "31 novembre"),
+        ("/meet 30 de febrero 14:00", "30 de febrero 14:00"),
+    ]:
+        heard = await ana.says(line)
+        assert f"There is no “{day}” in the calendar." in heard.text, line
+
+
+@pytest.mark.parametrize(
+    ("line", "filled"),
+    [
+        ('/poll "Which?" Tea monday, Cake friday', {"options": "Tea monday\nCake", "closes": "friday"}),
+        ('/poll open "Lunch?" friday Pizza, Sushi', {"options": "friday Pizza\nSushi"}),
+        ("/poll Shall we meet?", {"question": "Shall we meet?"}),
+        ('/poll "When?" 9:00, 14:00 friday', {"options": "9:00\n14:00", "closes": "friday"}),
+    ],
+)
+async def test_what_may_be_meant_otherwise_opens_the_window(
+    world: World, line: str, filled: dict[str, str]
+) -> None:
+    ana, *_ = await three(world)
+    fields = {field.name: field.value for field in (await ana.opens(line)).fields}
+    assert filled.items() <= fields.items()
+
+
+@pytest.mark.parametrize(
+    ("line", "question", "buttons"),
+    [
+        (
+            '/action "Call" by next week',
+            "Which day do you mean by “next week”?",
+            ["Mon 7 Dec", "Wed 9 Dec", "Fri 11 Dec"],
+        ),
+        (
+            "/away until 25 november",
+            "Wed 25 Nov has passed. Do you mean Thu 25 Nov 2027?",
+            ["Thu 25 Nov 2027"],
+        ),
+        ('/poll "Tea?" closes:01/02', "Do you mean 1 February or 2 January?", ["1 February", "2 January"]),
+        (
+            "/remind me to buy milk today",
+            "At what time?",
+            ["Tue 1 Dec, 12:00", "Tue 1 Dec, 17:00", "Tue 1 Dec, 21:00"],
+        ),
+    ],
+)
+async def test_what_means_two_things_is_asked_about_with_buttons(
+    world: World, line: str, question: str, buttons: list[str]
+) -> None:
+    ana, *_ = await three(world)
+    heard = await ana.says(line)
+    shown = "  ".join(f"[{number}] {label}" for number, label in enumerate(buttons, 1))
+    assert heard.text == f"{question}\n{shown}"
+    assert (await ana.presses(buttons[0])).ok
+
+
+@pytest.mark.parametrize(
+    "line",
+    [
+        "/vote P-1 yes", "/vote yes", "/poll vote yes", "P-1",
+        "/poll results", "/poll P-1 cancel", "/help vote",
+        '/vote yes "It is time"',
+    ],
+)  # fmt: skip
+async def test_what_people_type_about_the_only_poll(world: World, line: str) -> None:
+    ana = await with_poll(world)
+    heard = await ana.says(line)
+    assert heard.ok, heard.text
+
+
+async def test_what_cannot_be_undone_is_asked_about_where_nobody_named_the_thing(world: World) -> None:
+    ana = await with_poll(world)
+    assert "Cancel this poll?" in (await ana.says("/poll cancel")).text
+    assert (await ana.presses("Cancel poll")).ok
+    assert await facts(world, "poll.withdrawn")
+
+
+@pytest.mark.parametrize("line", ["/poll draw", "/decision review"])
+async def test_where_nothing_needs_it_no_window_opens(world: World, line: str) -> None:
+    ana, *_ = await three(world)
+    assert (await ana.says('/poll "Tea?"')).ok
+    assert (await ana.says(line)).text.endswith(": nothing here needs that from you now.")
+
+
+async def test_the_line_for_a_reason_holds_the_vote(world: World) -> None:
+    ana = await with_poll(world)
+    await ana.says("/vote P-1 no")
+    assert "/poll vote poll:P-1 choice:no reason:…" in (await ana.presses("Add reason")).text
+
+
+async def test_who_came_too_late_to_vote_is_told_so(world: World) -> None:
+    ana, ben, chloe = await three(world)
+    await ana.says('/poll "Shall we meet?"')
+    for member in (ana, ben, chloe):
+        assert (await member.says("/vote yes")).ok
+    assert (await ana.says("/poll close P-1")).ok
+    await ana.says('/poll "Shall we eat?"')
+    dan = world.person("dan")
+    assert (await dan.says("/join government")).ok
+    assert "This poll opened before you joined" in (await dan.says("/vote yes")).text
+
+
+async def test_who_cannot_vote_is_told_why(world: World) -> None:
+    ana, *_ = await three(world)
+    dan = world.person("dan")
+    for polls in range(2):
+        assert (await ana.says(f'/poll "Question {polls}?"')).ok
+        refused = await dan.says("/vote yes")
+        assert "Whom do you represent?" in refused.text
+
+
+async def test_of_several_things_one_is_chosen(world: World) -> None:
+    ana = await with_poll(world)
+    await ana.says('/poll "Shall we eat?" friday')
+    assert "Which poll do you mean?" in (await ana.says("/vote yes")).text
+    assert "You voted yes" in (await ana.presses("P-1 Shall we meet? (open, you have not voted)")).text
+
+
+@pytest.mark.parametrize(
+    "line",
+    [
+        '/remind me friday "call"', '/remind friday "call"', '/remind "call" friday',
+        "/remind me to call friday", "/remind me friday to call", '/remind me "call" "friday"',
+    ],
+)  # fmt: skip
+async def test_a_reminder_in_any_order(world: World, line: str) -> None:
+    ana, *_ = await three(world)
+    heard = await ana.says(line)
+    assert "Fri 4 Dec, 09:00" in heard.text
+    assert "“call”" in heard.text
+
+
+@pytest.mark.parametrize(
+    ("typed", "needed"),
+    [("quorum:3", "1"), ("quorum:majority", "2/3"), ("quorum:>1/2", "2/3"), ("quorum:half", "1/2")],
+)
+async def test_a_quorum_in_everybodys_words(world: World, typed: str, needed: str) -> None:
+    ana, *_ = await three(world)
+    heard = await ana.says(f'/poll open "Shall we meet?" {typed}')
+    assert heard.ok, heard.text
+    (opened,) = await facts(world, "poll.opened")
+    rules: Any = opened["rules"]
+    assert rules["quorum"] == needed
+
+
+async def test_the_line_in_place_of_a_window_works_as_it_is_copied(world: World) -> None:
+    ana, *_ = await three(world)
+    asked = await ana.says('/poll "Which day?" Monday morning, Tuesday')
+    shown = asked.text.splitlines()[0].removeprefix("Is this what you mean? ")
+    assert (await ana.says(shown)).ok, shown
+    (opened,) = await facts(world, "poll.opened")
+    assert (opened["question"], opened["options"]) == ("Which day?", ["Monday morning", "Tuesday"])
+
+
+async def test_an_inexact_line_is_confirmed_with_one_button_where_there_are_no_forms(world: World) -> None:
+    ana, *_ = await three(world)
+    asked = await ana.says("/poll Adopt the plan friday")
+    assert (asked.why, asked.posts) == (Why.INCOMPLETE, [])
+    assert (
+        asked.text == 'Is this what you mean? /poll open closes:friday question:"Adopt the plan"\n[1] Confirm'
+    )
+    assert (await ana.presses("Confirm")).post().startswith("P-1  Adopt the plan\n")
+
+
+async def test_an_incomplete_line_cannot_be_confirmed(world: World) -> None:
+    ana, *_ = await three(world)
+    asked = await ana.says("/remind call the printer")
+    assert asked.text.endswith('/reminder add text:"call the printer" when:… to:me')
+
+
+async def test_sure_skips_a_confirmation_but_not_the_review_of_an_inexact_line(world: World) -> None:
+    ana = await with_poll(world)
+    asked = await ana.says("/poll cancel P-1 not now sure:yes")
+    assert asked.why is Why.INCOMPLETE
+    assert "Cancel this poll?" in asked.text
+    assert not await facts(world, "poll.withdrawn")
+    assert (await ana.says("/poll cancel sure:yes")).ok
+
+
+async def test_an_inexact_line_is_still_reviewed_after_its_entity_was_picked(world: World) -> None:
+    ana, *_ = await three(world)
+    for text in ("Book the room", "Call the printer"):
+        await ana.says(f'/action "{text}"')
+    assert (await ana.says("/action done not yet")).text.startswith("Which action do you mean?")
+    assert isinstance(world.answer, Reply)
+    label = write(pressable(world.answer.blocks)[0].label, world.answer.reader, PlainMarkup())
+    assert (await ana.presses(label)).text.startswith("Is this what you mean?")
+    assert not await facts(world, "action.done")
+
+
+async def test_a_form_shows_every_typed_value_before_its_empty_fields(world: World) -> None:
+    ana, *_ = await three(world)
+    form = await ana.opens("/poll Adopt the plan quorum:3 threshold:2/3 link:https://example.org friday")
+    assert {field.value for field in form.fields} == {
+        "Adopt the plan",
+        "3",
+        "2/3",
+        "https://example.org",
+        "friday",
+    }
+
+
+async def test_a_typed_vote_that_is_not_an_option_opens_the_ballot(world: World) -> None:
+    ana = await with_poll(world)
+    ballot = await ana.opens("/vote P-1 no problem")
+    assert [field.value for field in ballot.fields] == ["no", "problem"]
+    ballot = await ana.opens("/vote sounds good")
+    assert [field.value for field in ballot.fields] == ["", "sounds good"]
+    assert "This is not an answer here." in text_of(ballot)
+    assert (await ana.says("/vote no it is late")).text.startswith("Is this what you mean?")
+    assert not await facts(world, "ballot.cast")
+    assert "Saved: “it is late”" in (await ana.presses("Confirm")).text
+
+
+async def test_a_ballot_shows_the_typed_words_that_it_usually_has_no_field_for(world: World) -> None:
+    ana, *_ = await three(world)
+    await ana.says('/poll "Where?" Rome, Lima method:ranked')
+    await ana.says('/poll "Who?" Al, Bo, Cy, Di, Ed, Flo method:ranked')
+    await ana.says('/call "Adopt the report" parts:"Scope | Fees"')
+    ballot = await ana.opens("/vote P-1 Rome is too far")
+    assert {field.name: field.value for field in ballot.fields}["reason"] == "is too far"
+    assert "You wrote: “is too busy”" in text_of(await ana.opens("/vote P-2 Al is too busy"))
+    assert "You wrote: “yes except 2”" in text_of(await ana.opens("/vote P-3 yes except 2"))
+
+
+async def test_a_quoted_objection_is_posted_whatever_it_says(world: World) -> None:
+    ana = await with_poll(world)
+    assert (await ana.says('/object P-1 "no objection"')).text.startswith("Objection posted")
+
+
+async def test_the_words_of_a_secret_vote_are_not_stored(world: World) -> None:
+    ana, *_ = await three(world)
+    await ana.says('/poll "Adopt?" secret')
+    for line in ("/vote no zebra", "/vote zebra", '/vote P-1 "no" "x" zebra'):
+        assert not (await ana.says(line)).ok
+    assert not holding(await world.reads(dump), "zebra")
+
+
+@pytest.mark.parametrize(
+    "line", ["/remind me daily until friday to call", '/meet "Stand-up" every day 9:00 until friday']
+)
+async def test_a_recurrence_with_an_end_is_refused(world: World, line: str) -> None:
+    ana, *_ = await three(world)
+    refused = await ana.says(line)
+    assert refused.why is Why.MALFORMED
+    assert refused.text.startswith("A recurrence cannot have an end.")
+
+
+@pytest.mark.parametrize(
+    "line",
+    [
+        '/poll "Tea?" before friday',
+        '/poll extend P-1 before friday "Too few votes"',
+        '/action "Call" before friday',
+        "/action due A-1 before friday",
+        "/away before friday",
+    ],
+)
+async def test_before_friday_ends_when_friday_begins(world: World, line: str) -> None:
+    ana, *_ = await three(world)
+    await ana.says('/poll "Coffee?" wednesday')
+    await ana.says('/action "Write" wednesday')
+    heard = await ana.says(line)
+    assert heard.ok, heard.text
+    assert "Thu 3 Dec" in heard.text
+
+
+async def edit(actor: Actor) -> Form:
+    request = actor.world.stage.pressed(actor.name, "Edit")
+    assert request is not None
+    form = await actor.world.sends(request)
+    assert isinstance(form, Form)
+    return form
+
+
+async def test_a_usage_error_explains_the_command_and_keeps_the_unbound_words(world: World) -> None:
+    ana = await with_poll(world)
+    refused = await ana.says("/poll remind P-1 on friday")
+    assert refused.why is Why.MALFORMED
+    assert refused.text.splitlines() == [
+        "“on friday” does not fit this command.",
+        "Usage: /poll nudge POLL",
+        "For example: /poll P-1 remind",
+        "[1] Edit",
+    ]
+    assert "“on friday” does not fit this command." in text_of(await edit(ana))
+    await ana.says('/poll extend P-1 monday "Too few votes" so far')
+    form = await edit(ana)
+    assert "Too few votes so far" in [field.value for field in form.fields]
+    assert (await ana.fills(form)).ok
+
+
+async def test_the_longest_lines_hold_up_nobody(world: World) -> None:
+    """Each of them took up to two minutes, in which nobody else was answered."""
+    (ana,) = await seated(world, ana=GOVERNMENT)
+    for line in ('/poll "Adopt?" ', "/remind ", "/member away ", "/member add "):
+        for word in ("a ", ", ", "friday ", "and "):
+            async with asyncio.timeout(PATIENCE):
+                await ana.says(line + word * ((LINE - len(line)) // len(word)))
+
+
+async def test_an_omitted_id_never_picks_one_of_several_entities_that_do_not_qualify(world: World) -> None:
+    ana, *_ = await three(world)
+    for line in ('/action "Book the room"', '/action "Send the report"', "/action done A-1 A-2 sure:yes"):
+        assert (await ana.says(line)).ok
+    form = await ana.opens("/action done")
+    assert form.path == "action done"

@@ -1,0 +1,284 @@
+"""Every text in the code can be translated, and what is translated is sound."""
+
+from __future__ import annotations
+
+import io
+import re
+from functools import cache
+from pathlib import Path
+
+import pytest
+from babel.messages.catalog import Catalog, Message
+from babel.messages.pofile import read_po
+
+from bot.framework.signature import spec_of
+from bot.i18n import source_of
+from bot.i18n.catalog import FILE, FOLDER, languages, read_catalogue, translate
+from bot.i18n.input_words import reading_in
+from bot.rendering.formatter import same_placeholders
+from commands import FEATURES
+from commands.locales import missing
+from commands.locales.update import Unreadable, all_texts, read, texts, texts_of, translations_of, updated
+from commands.polls.rules.methods import Method
+from commands.polls.rules.scores import LEVELS, is_mark
+from commands.polls.views.labels import mark
+from tests.support.harness import World
+from tests.tools.translation_coverage import WEEK, read_in
+
+TRANSLATED = languages()[1:]
+NBSP = "\u00a0"
+
+_read_once = cache(read)
+
+
+@pytest.fixture(scope="module")
+def template() -> Catalog:
+    return all_texts()
+
+
+@pytest.fixture(params=TRANSLATED)
+def language(request: pytest.FixtureRequest) -> str:
+    return str(request.param)
+
+
+@pytest.fixture
+def catalogue(language: str) -> Catalog:
+    return _read_once(language)
+
+
+@pytest.fixture
+def messages(catalogue: Catalog) -> list[Message]:
+    return [message for message in catalogue if message.id]
+
+
+def test_french_is_spoken() -> None:
+    assert "fr" in TRANSLATED
+
+
+async def test_a_language_begins_with_few_texts(world: World) -> None:
+    """Those of an ordinary week."""
+    week = await read_in(world, WEEK)
+    assert 150 < len(week) < 300
+
+
+def test_nothing_is_translated_that_nobody_says(
+    catalogue: Catalog, messages: list[Message], template: Catalog
+) -> None:
+    said = {texts_of(message) for message in template}
+    unsaid = [texts_of(message) for message in messages if texts_of(message) not in said]
+    assert unsaid == [], "run: make docs"
+    assert not catalogue.obsolete
+
+
+def test_nothing_is_left_to_be_looked_at(messages: list[Message]) -> None:
+    assert [texts_of(message) for message in messages if message.fuzzy] == []
+
+
+def test_translations_name_the_same_arguments(messages: list[Message]) -> None:
+    assert [
+        (texts_of(message), translation)
+        for message in messages
+        for translation in translations_of(message)
+        if translation and not same_placeholders(translation, *texts_of(message))
+    ] == []
+
+
+def test_every_plural_has_all_forms(catalogue: Catalog, messages: list[Message]) -> None:
+    forms = catalogue.num_plurals
+    assert [
+        message.id
+        for message in messages
+        if not isinstance(message.id, str) and len(translations_of(message)) != forms
+    ] == []
+
+
+def test_a_sentence_ends_as_its_source_does(messages: list[Message]) -> None:
+    """A full stop that is lost, or one too many, is seen at once where sentences are listed."""
+    same = str.maketrans("。！？：؟", ".!?:?")
+
+    def end(text: str) -> str:
+        last = text.removesuffix("\n")[-1:].translate(same)
+        return last if last in ".!?…:" else ""
+
+    assert [
+        (message.id, translation)
+        for message in messages
+        for translation in translations_of(message)
+        if translation and end(translation) != end(texts_of(message)[0])
+    ] == []
+
+
+WRONG_MARKS = {
+    "fr": (
+        r"'",  # l’apostrophe
+        rf"[^{NBSP}\u202f?!…:;][;?!](\s|$)",  # a blank that does not break stands before ; ? !
+        rf"[^{NBSP}]:(\s|$)",
+        rf"«[^{NBSP}]|[^{NBSP}]»|[“”\"]",
+    ),
+    "es": (r'[“”"]', r"\s[:;?!](\s|$)", r"^[^¿]*\?$", r"^[^¡]*!$"),
+    "pt": (r'[«»"]', r"\s[:;?!](\s|$)"),
+    "ru": (r'[“”"]', r"\s[:;?!](\s|$)", r"\w—|—\w"),
+    "ar": (r'[“”"]', r"\s[:؛؟!](\s|$)", r"[?,;](\s|$)"),
+    "zh": (r'[«»"]', r"[\u4e00-\u9fff][,:;?!.](\s|$)", r"[。，：；？！、]\s|\s[。，：；？！、]"),
+}
+"""Quotes, ends and blanks that a language does not have."""
+TO_TYPE = re.compile(r'"|^[a-z_]+:$|^[/@]|/\w+ |=| --|\.json')
+
+
+def test_each_language_has_its_own_marks(language: str, messages: list[Message]) -> None:
+    assert [
+        (pattern, translation)
+        for message in messages
+        if not TO_TYPE.search(texts_of(message)[0])
+        for translation in translations_of(message)
+        for pattern in (*WRONG_MARKS.get(language, ()), r"\.\.\.")
+        if re.search(pattern, translation)
+    ] == []
+
+
+def test_no_word_stands_twice_and_no_sentence_is_still_english(messages: list[Message]) -> None:
+    """ "de de", and what was copied instead of translated. Single words may be the same in two languages."""
+    slips = []
+    for message in messages:
+        for text in translations_of(message):
+            plain = re.sub(r"\{\w+\}", "{}", text)
+            copied = text in texts_of(message) and len(re.findall("[A-Za-z]{2,}", plain)) > 1
+            if re.search(r"(?<![\w-])(\w+) \1(?![\w-])", plain) or (copied and not TO_TYPE.search(text)):
+                slips.append(text)
+    assert slips == []
+
+
+FORMS = {
+    "ar": (0, 1, 2, 3, 4, 5),
+    "es": (1, 0, 1, 1, 1, 1),
+    "fr": (0, 0, 1, 1, 1, 1),
+    "pt": (1, 0, 1, 1, 1, 1),
+    "ru": (2, 0, 1, 1, 2, 2),
+    "zh": (0, 0, 0, 0, 0, 0),
+}
+"""Which plural form stands with 0, 1, 2, 3, 11 and 100."""
+
+
+def test_numbers_have_their_forms(language: str) -> None:
+    catalogue = read_catalogue((FOLDER / language / FILE).read_text("utf-8"))
+    forms = tuple(map(catalogue.form, (0, 1, 2, 3, 11, 100)))
+    assert forms == FORMS.get(language, forms)
+
+
+def _buttons() -> set[str]:
+    """The texts of buttons, as they stand in the code."""
+    named = re.compile(r'\b[bB]utton\((?:\w+, )?Text\("([^"{]+)"\)')
+    files = (file for package in ("bot", "adapters", "commands") for file in Path(package).rglob("*.py"))
+    return {found for file in files for found in named.findall(file.read_text("utf-8"))}
+
+
+def test_buttons_are_short() -> None:
+    buttons, votes = _buttons(), ("Yes", "No", "Abstain", "Agree", "Stand aside", "Object")
+    assert len(buttons) > 100
+    written = [(translate(text, each), 40) for text in buttons for each in TRANSLATED]
+    written += [(translate(text, each), 24) for text in votes for each in TRANSLATED]
+    assert [text for text, most in written if len(text) > most] == []
+
+
+def test_parameters_have_names_of_their_own(language: str) -> None:
+    """Discord lists them by language, and people type them: `clôture:vendredi`."""
+    for feature in FEATURES:
+        for handles in feature.commands:
+            params = [param.name for param in spec_of(handles.command).params if not param.kind.hidden]
+            ours = [translate(f"{name}:", language).removesuffix(":") for name in params]
+            assert all(re.fullmatch(r"[^\W\d]{1,32}", name) and name == name.lower() for name in ours), ours
+            assert len({*ours}) == len(ours), (handles.command.path, ours)
+            both = [own for name, own in zip(params, ours, strict=True) if own in {*params} - {name}]
+            assert not both, f"{handles.command.path}: {both} are English names of others"
+
+
+def test_levels_are_typed_as_they_are_shown(language: str) -> None:
+    """Of a hum, and of the times of a meeting."""
+    shown = [
+        (method, mark(level)) for method in (Method.HUM, Method.AVAILABILITY) for level in LEVELS[method]
+    ]
+    with reading_in(language):
+        written = [
+            (method, translate(source_of(word), language, getattr(word, "context", "")))
+            for method, word in shown
+        ]
+        assert [typed for method, typed in written if not is_mark(method, typed)] == []
+
+
+# The tool itself
+
+
+def test_what_is_not_translated_is_listed_and_is_no_fault(
+    monkeypatch: pytest.MonkeyPatch, tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
+    (tmp_path / "de" / FILE).parent.mkdir(parents=True)
+    (tmp_path / "de" / FILE).write_text('msgid "Yes"\nmsgstr "Ja"\n\nmsgid "Details"\nmsgstr ""\n', "utf-8")
+    for module in ("bot.i18n.catalog", "commands.locales.update"):
+        monkeypatch.setattr(f"{module}.FOLDER", tmp_path)
+    lacking = missing.untranslated(("de",))
+    assert (lacking["Details",], ("Yes",) in lacking) == (["de"], False)
+    missing.main()
+    assert "not translated (de): " in capsys.readouterr().out
+
+
+def code(root: Path, source: str) -> Path:
+    for package in ("bot", "adapters", "commands", "storage"):
+        (root / package).mkdir()
+    (root / "commands" / "views.py").write_text(source, "utf-8")
+    return root
+
+
+def test_texts_are_found_wherever_they_stand(tmp_path: Path) -> None:
+    source = """
+from bot import text
+a = Text("outer {x}", x=Text("inner", y=listing(Text("deep"), Plural("{n} seat", "{n} seats", n=3))))
+b = [text.Text("in a "
+               "list")] if Text("asked") else Text("{only} {placeholders}", only=1, placeholders=2)
+c = Context("not ours"), "nor this"
+"""
+    found = {texts_of(message) for message in texts(code(tmp_path, source)) if message.id}
+    assert found == {
+        ("outer {x}",), ("inner",), ("deep",), ("{n} seat", "{n} seats"), ("in a list",), ("asked",),
+    }  # fmt: skip
+
+
+@pytest.mark.parametrize(
+    "source",
+    [
+        "Text(name)",
+        'Text(f"{name}")',
+        'Text("a" + b)',
+        'Text("one", "two")',
+        "Text()",
+        "Text(7)",
+        'Plural("{n} seat", n=1)',
+        'Plural("{n} seat", "{n} seats", n=1), Plural("{n} seat", "{n} chairs", n=1)',
+    ],
+)
+def test_what_nobody_could_translate_is_refused(tmp_path: Path, source: str) -> None:
+    with pytest.raises(Unreadable, match=r"commands/views\.py:1"):
+        texts(code(tmp_path, source))
+
+
+def test_an_update_keeps_what_is_translated_and_nothing_else(tmp_path: Path) -> None:
+    old = Catalog(locale="fr", fuzzy=False)
+    old.add("The poll is open.", "Le scrutin est ouvert.")
+    old.add("This stays here.", "Ceci reste.")
+    old.add("Nobody says this any more", "Plus personne ne dit cela")
+    old.add(("{n} seat", "{n} seats"), ("{n} siège", "{n} sièges"))
+    seats = 'Plural("{n} seat", "{n} seats", n=2)'
+    template = texts(
+        code(tmp_path, f'Text("The poll is open!"), Text("This stays here."), {seats}, Text("New")')
+    )
+    written = updated(old, template).decode()
+    assert written == (
+        'msgid ""\nmsgstr ""\n"Language: fr\\n"\n"Plural-Forms: nplurals=2; plural=(n > 1);\\n"\n'
+        '"MIME-Version: 1.0\\n"\n"Content-Type: text/plain; charset=utf-8\\n"\n'
+        '"Content-Transfer-Encoding: 8bit\\n"\n\n'
+        'msgid "New"\nmsgstr ""\n\n'
+        'msgid "The poll is open!"\nmsgstr ""\n\n'
+        'msgid "This stays here."\nmsgstr "Ceci reste."\n\n'
+        '#, python-brace-format\nmsgid "{n} seat"\nmsgid_plural "{n} seats"\n'
+        'msgstr[0] "{n} siège"\nmsgstr[1] "{n} sièges"\n\n'
+    )
+    assert updated(read_po(io.BytesIO(written.encode()), locale="fr"), template).decode() == written

@@ -1,0 +1,414 @@
+"""The documentation is run: what it shows happens, what it names exists.
+
+- ```play blocks are played; the blocks of a file are one conversation, until one begins with `# fresh`.
+  Every step has to be accepted, unless the next line is `# refused: CODE`.
+- ```console blocks are typed into `convenor console`, all of a file in one session.
+- ```text blocks show what the run block before them prints, however the lines are broken; `…` on a line
+  of its own stands for what is left out.
+- ```transcript blocks are both at once: lines at the margin are played, and indented lines are excerpts of the replies.
+- Commands, subcommands, Make targets, environment variables and links have to exist.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+import shlex
+import shutil
+import subprocess
+import sys
+from collections.abc import Iterator
+from functools import cache, partial
+from pathlib import Path
+from urllib.parse import unquote
+
+import pytest
+from pydantic import SecretStr
+
+from adapters.console.layout import transcript
+from adapters.console.play import perform
+from adapters.console.script import Says, read_script
+from adapters.console.simulation import Stage, Step
+from adapters.console.users import MAIN
+from bot.app import arguments
+from bot.errors import Why
+from bot.framework.signature import spec_of
+from bot.frozen import frozen
+from bot.settings import NAMES, Settings
+from bot.system import VirtualClock
+from commands import FEATURES
+from docs.commands import LINK, PAGE, SLACK, new_app, page
+from tests.bot.parse.test_grammar import parse
+from tests.conftest import REQUIRED
+from tests.support.harness import START, everything
+from tests.support.program import convenor
+from tests.support.sqlite_pool import KeptFile
+from tests.support.table_cases import each_row
+
+ROOT = Path(__file__).parent.parent
+DOCUMENTS = [
+    ROOT / "README.md",
+    ROOT / "CONTRIBUTING.md",
+    ROOT / "CHANGELOG.md",
+    ROOT / "SECURITY.md",
+    ROOT / "CODE_OF_CONDUCT.md",
+    *sorted((ROOT / "docs").rglob("*.md")),
+]
+_FENCE = re.compile(r"^```(\w*)[^\n]*\n(.*?)^```$", re.DOTALL | re.MULTILINE)
+_CODE = re.compile(r"`([^`\n]+)`")
+_LINK = re.compile(r'!?\[[^\]]*\]\(([^)\s]+)\)|src(?:set)?="([^"]+)"')
+_REFUSED = re.compile(r"# refused: (\w+)")
+RUN = ("play", "console")
+TERMINAL = ("as", "in", "time", "quit", "wg")
+"""Words that only a terminal knows, and the root that may stand before all others."""
+FOR_TESTS = (REQUIRED, "CONVENOR_CONTRACTS")
+"""Variables that the tests read."""
+
+
+def name_of(document: Path) -> str:
+    return str(document.relative_to(ROOT))
+
+
+each_document = each_row("document", DOCUMENTS)
+
+
+# Blocks
+
+
+@frozen
+class Block:
+    """A fenced block. `line` is where its content begins."""
+
+    kind: str
+    text: str
+    line: int
+
+
+@cache
+def blocks(document: Path) -> list[Block]:
+    text = document.read_text(encoding="utf-8")
+    fenced = (
+        Block(found[1], found[2], text.count("\n", 0, found.start(2)) + 1) for found in _FENCE.finditer(text)
+    )
+    return [
+        part
+        for block in fenced
+        for part in (split_transcript(block) if block.kind == "transcript" else [block])
+    ]
+
+
+def split_transcript(block: Block) -> Iterator[Block]:
+    """Yield a `play` block for each command, and a `text` block for each excerpt of its reply."""
+    for number, line in enumerate(block.text.splitlines(), block.line):
+        yield Block("text" if line.startswith(" ") else "play", line, number)
+
+
+@cache
+def prose(document: Path) -> str:
+    return _FENCE.sub("", document.read_text(encoding="utf-8"))
+
+
+def with_blocks(kind: str) -> list[Path]:
+    return [document for document in DOCUMENTS if any(block.kind == kind for block in blocks(document))]
+
+
+def conversations(document: Path) -> Iterator[list[Block]]:
+    """The played blocks of a document, with what they show."""
+    together: list[Block] = []
+    for block in blocks(document):
+        if block.kind == "play" and block.text.startswith("# fresh") and together:
+            yield together
+            together = []
+        if block.kind in ("play", "text"):
+            together.append(block)
+    if any(block.kind == "play" for block in together):
+        yield together
+
+
+def squeezed(text: str) -> str:
+    return " ".join(text.split())
+
+
+def shows(printed: str, block: Block, document: Path) -> None:
+    """What stands in a text block was printed, in this order."""
+    rest = squeezed(printed)
+    for piece in re.split(r"^ *… *$", block.text, flags=re.MULTILINE):
+        wanted = squeezed(piece)
+        assert wanted, f"{name_of(document)}:{block.line} leaves out what nothing stands beside"
+        _, found, rest = rest.partition(wanted)
+        assert found == wanted, (
+            f"{name_of(document)}:{block.line} shows\n{wanted}\nand it prints\n{squeezed(printed)}"
+        )
+
+
+@pytest.mark.parametrize("document", with_blocks("play"), ids=name_of)
+async def test_conversations_happen_as_they_are_shown(document: Path, kept_file: KeptFile) -> None:
+    for conversation in conversations(document):
+        with kept_file.story() as url:
+            stage = Stage(partial(everything, url), VirtualClock(START))
+            await stage.open()
+            printed = ""
+            try:
+                for block in conversation:
+                    if block.kind == "play":
+                        printed = await played(stage, block, document)
+                    else:
+                        shows(printed, block, document)
+            finally:
+                await stage.close()
+
+
+async def played(stage: Stage, block: Block, document: Path) -> str:
+    """What a block prints."""
+    printed: list[str] = []
+    step: Step | None = None
+    expected: str | None = None
+    for number, written in enumerate([*block.text.split("\n"), "# end"], block.line):
+        if refused := _REFUSED.fullmatch(written):
+            expected = refused[1]
+            continue
+        lines, faults = read_script(written)
+        assert not faults, f"{name_of(document)}:{number}: {faults[0][1]}"
+        if not lines and written != "# end":
+            continue
+        if step is not None:
+            code = step.code.value if step.code else None
+            assert code == expected, f"{name_of(document)}, before line {number}: {step.said}\n{step.text}"
+        expected = None
+        for line in lines:
+            step = await perform(stage, line)
+            channel = line.channel if isinstance(line, Says) else MAIN
+            printed.append(transcript(step, channel, first=False))
+    return "".join(printed)
+
+
+@each_document
+def test_text_is_what_something_printed(document: Path) -> None:
+    before = ""
+    for block in blocks(document):
+        if block.kind == "text":
+            assert before in RUN, f"{name_of(document)}:{block.line} shows what nothing printed"
+        elif block.kind in RUN:
+            before = block.kind
+
+
+@pytest.mark.parametrize("document", with_blocks("console"), ids=name_of)
+def test_the_terminal_answers_as_it_is_shown(document: Path, tmp_path: Path) -> None:
+    wanted = [block for block in blocks(document) if block.kind in (*RUN, "text")]
+    typed = "".join(block.text for block in wanted if block.kind == "console")
+    ran = convenor("console", "--database", f"sqlite:///{tmp_path}/c.db", typed=typed, folder=tmp_path)
+    assert ran.returncode == 0, ran.stderr
+    assert not ran.stderr
+    for refused in ("Nothing was changed", "You typed:", "is needed", "in sight", "with a slash"):
+        assert refused not in ran.stdout, ran.stdout
+    kind = ""
+    for block in wanted:
+        if block.kind != "text":
+            kind = block.kind
+        elif kind == "console":
+            shows(ran.stdout, block, document)
+
+
+# Names
+
+
+def test_the_table_of_commands_is_up_to_date() -> None:
+    kept = PAGE.read_text(encoding="utf-8")
+    assert kept == page(), "to write the page: .venv/bin/python -m docs.commands"
+
+
+def test_the_link_that_makes_the_app_in_slack_is_up_to_date() -> None:
+    (kept,) = LINK.findall(SLACK.read_text(encoding="utf-8"))
+    assert kept == f"[new-app]: {new_app()}", "to write it: .venv/bin/python -m docs.commands"
+    made = json.loads(unquote(kept.partition("manifest_json=")[2]))
+    assert made["settings"]["socket_mode_enabled"]
+
+
+ELSEWHERE = {"/wg", "/invite @Convenor", "/healthz", "/readyz", "/metrics", "/slack"}
+"""The root of all commands, one of Slack's own, and what the HTTP server answers."""
+
+
+def code(document: Path) -> Iterator[str]:
+    """What stands in the text as code, and the lines to be typed into a shell."""
+    yield from _CODE.findall(prose(document))
+    for block in blocks(document):
+        if block.kind == "sh":
+            yield from block.text.splitlines()
+
+
+@each_document
+def test_typed_examples_are_exact(document: Path) -> None:
+    """An example may lack arguments, but it is never a usage error and never needs a review."""
+    if document.parent.name == "decisions" or document.name in (
+        "grammar.md",
+        "CHANGELOG.md",
+        "CONTRIBUTING.md",
+    ):
+        return  # These also show what does not run.
+    for line in code(document):
+        line = re.sub(r"^\w+(?: #[\w-]+| dm)?: ", "", line)
+        if (
+            re.match(r"/(?!command |wg …)[a-z]+ ", line)
+            and line.split()[0][1:] not in TERMINAL
+            and line not in ELSEWHERE
+        ):
+            prepared = parse(line)
+            assert (prepared.unbound, prepared.is_exact) == ("", True), line
+
+
+@each_document
+def test_commands_that_are_named_exist(document: Path) -> None:
+    commands = [handles.command for feature in FEATURES for handles in feature.commands]
+    paths = {name for command in commands for name in spec_of(command).names}
+    nouns = {path.partition(" ")[0] for path in paths}
+    for line in code(document):
+        line = line.replace("/wg ", "/", 1)
+        first, second = [*line[1:].split(), "", ""][:2]
+        if not line.startswith("/") or not first.isalpha() or first in TERMINAL or line in ELSEWHERE:
+            continue
+        assert f"{first} {second}" in paths or first in paths or line[1:] in nouns, (
+            f"{name_of(document)} names {line}"
+        )
+
+
+@each_document
+def test_subcommands_and_targets_that_are_named_exist(document: Path) -> None:
+    targets = set(re.findall(r"^([a-z-]+):", (ROOT / "Makefile").read_text(encoding="utf-8"), re.MULTILINE))
+    for line in code(document):
+        for target in re.findall(r"(?:^|[ ;&])make ([a-z-]+)", line):
+            assert target in targets, f"{name_of(document)} names make {target}"
+        if called := re.match(r"(?:[A-Z_]+=\S+ )?(?:\.venv/bin/)?convenor (.*)", line):
+            assert can_be_read(shlex.split(called[1], comments=True)), f"{name_of(document)} names {line}"
+
+
+def can_be_read(words: list[str]) -> bool:
+    """Whether the program knows such a command with such options."""
+    try:
+        arguments.read(words)
+    except SystemExit as ended:
+        return ended.code == 0
+    return True
+
+
+def test_every_setting_is_documented_with_its_default() -> None:
+    operator = (ROOT / "docs/guides/operator.md").read_text(encoding="utf-8")
+    for variable, name in NAMES.items():
+        found = re.findall(rf"^\| `{variable}` \| (.*?) \|", operator, re.MULTILINE)
+        default = Settings.model_fields[name].default
+        value = default.get_secret_value() if isinstance(default, SecretStr) else default
+        assert found == ["none" if value is None else f"`{value}`"], variable
+
+
+def test_what_programs_read_is_documented() -> None:
+    listed = re.findall(r"^\| `(\w+)` \|", (ROOT / "docs/play.md").read_text(encoding="utf-8"), re.MULTILINE)
+    keys = list(Step(START, None, "restart", True, None, "", ()).to_json())
+    assert [name for name in listed if name != "restart"] == [*keys, *Why]
+
+
+@each_document
+def test_variables_that_are_named_exist(document: Path) -> None:
+    for line in code(document):
+        for variable in re.findall(r"\b(?:CONVENOR|SLACK|DISCORD)_[A-Z_]+\b", line):
+            assert variable in NAMES or variable in FOR_TESTS, f"{name_of(document)} names {variable}"
+
+
+@each_document
+def test_links_lead_somewhere(document: Path) -> None:
+    for link in map("".join, _LINK.findall(prose(document))):
+        if link.startswith(("https://", "http://")):
+            continue
+        path, _, place = link.partition("#")
+        target = (document.parent / path).resolve() if path else document
+        assert target.exists(), f"{name_of(document)} links to {link}"
+        assert not place or place in places(target), f"{name_of(document)} links to {link}"
+
+
+def test_every_page_and_picture_is_linked() -> None:
+    """What nobody links to, nobody finds."""
+    texts = {document: prose(document) for document in DOCUMENTS}
+    linked = {
+        (document.parent / "".join(link).partition("#")[0]).resolve()
+        for document, text in texts.items()
+        for link in _LINK.findall(text)
+    }
+    pages = [document for document in DOCUMENTS if document.parent != ROOT and document.parent not in linked]
+    pictures = [file for ending in ("svg", "webp") for file in (ROOT / "docs").rglob(f"*.{ending}")]
+    assert pictures
+    assert [name_of(file) for file in (*pages, *pictures) if file not in linked] == []
+
+
+MOST_WORDS = 25
+"""In one sentence."""
+_SENTENCE = re.compile(r"(?<=[.!?:;])[\"”’)*]*\s+|\n\n|\n *[-|#0-9]|\|")
+
+
+@each_document
+def test_sentences_are_short_and_plain(document: Path) -> None:
+    """As in the product: nobody should have to read one twice. Quotations of published rules may be longer."""
+    if document.parent.name == "charters":
+        return
+    twisted = [
+        sentence
+        for sentence in _SENTENCE.split(_CODE.sub("code", prose(document)))
+        if len(re.findall(r"[^\s–—·]+", sentence)) > MOST_WORDS
+    ]
+    assert twisted == [], name_of(document)
+
+
+def places(document: Path) -> set[str]:
+    """The anchors of the headings of a document."""
+    headings = re.findall(r"^#+ (.*)$", prose(document), re.MULTILINE)
+    return {re.sub(r"[^\w\- ]", "", heading.lower()).replace(" ", "-") for heading in headings}
+
+
+# The recipe for a feature
+
+
+_STEP = re.compile(
+    r"^\*\*(?:\d\. `([\w/.]+)`|Test it\*\*).*?^```python\n(.*?)^```$", re.DOTALL | re.MULTILINE
+)
+_MADE = """
+import gc, sys
+gc.disable()  # As tests/conftest.py does, until all is loaded.
+import pytest
+from storage.migrations.__main__ import main
+main("Notes")
+plugins = "--disable-plugin-autoload -p pytest_asyncio.plugin -p pytest_timeout -p no:cacheprovider"
+sys.exit(pytest.main(["-q", *plugins.split(), *sys.argv[1:]]))
+"""
+_AFTER_THE_RECIPE = (
+    "tests/stories/test_recipe.py",
+    "tests/project/test_source_tree.py::test_a_command_of_several_words_names_its_feature",
+    "tests/commands/general/account/test_help_views.py",
+    "tests/integration/test_reachability.py",
+    "tests/storage/test_migrations.py::test_the_recipe_for_a_release_fills_every_table",
+)
+
+
+@pytest.mark.slow
+def test_the_recipe_for_a_feature_works(tmp_path: Path) -> None:
+    """What CONTRIBUTING.md says, done in a copy of the project."""
+    for folder in ("bot", "adapters", "commands", "storage", "tests"):
+        shutil.copytree(ROOT / folder, tmp_path / folder)
+    shutil.copy(ROOT / "pyproject.toml", tmp_path)
+    text = (ROOT / "CONTRIBUTING.md").read_text(encoding="utf-8")
+    steps = _STEP.findall(text)
+    assert len(steps) == 6
+    for name, code in steps:
+        path = tmp_path / (name or "tests/stories/test_recipe.py")
+        path.parent.mkdir(exist_ok=True)
+        path.write_text(code, encoding="utf-8")
+    features = tmp_path / "commands" / "__init__.py"
+    listed = features.read_text(encoding="utf-8").replace("    member,\n", "    member,\n    note,\n")
+    features.write_text(listed.replace("    member.feature,\n", "    member.feature,\n    note.feature,\n"))
+    ran = subprocess.run(
+        [sys.executable, "-P", "-c", _MADE, *_AFTER_THE_RECIPE],
+        cwd=tmp_path,
+        env={**os.environ, "PYTHONPATH": str(tmp_path), "CONVENOR_REQUIRE_POSTGRES": ""},
+        capture_output=True,
+        text=True,
+        check=False,
+    )
+    assert ran.returncode == 0, ran.stdout + ran.stderr
+    assert "5 passed" in ran.stdout

@@ -1,0 +1,115 @@
+"""The package of docs/guides/extending.md is installed as it stands there, and used."""
+
+from __future__ import annotations
+
+import asyncio
+import os
+import re
+import sys
+import tomllib
+from itertools import count
+from pathlib import Path
+
+import aiohttp
+import pytest
+
+from bot.app import plugins
+from bot.engine.platform import SettingsError
+from tests.support.program import ROOT, WORDS, environment, free_port
+
+GUIDE = ROOT / "docs" / "guides" / "extending.md"
+_FILE = re.compile(r"^\*\*`([\w/.]+)`\*\*\n\n```\w+\n(.*?)^```$", re.DOTALL | re.MULTILINE)
+
+
+def install(folder: Path, points: dict[str, dict[str, str]]) -> None:
+    """Writes what pip leaves for Python to find entry points."""
+    about = folder / "convenor_pager-1.0.dist-info"
+    about.mkdir()
+    (about / "METADATA").write_text("Metadata-Version: 2.1\nName: convenor-pager\nVersion: 1.0\n")
+    groups = (
+        f"[{group}]\n" + "".join(f"{name} = {value}\n" for name, value in named.items())
+        for group, named in points.items()
+    )
+    (about / "entry_points.txt").write_text("".join(groups))
+
+
+def posts(folder: Path) -> str:
+    return "".join(post.read_text("utf-8") for post in folder.glob("*.txt"))
+
+
+async def test_the_package_of_the_guide_adds_a_platform_and_a_feature(
+    tmp_path: Path, database_url: str
+) -> None:
+    files = dict(_FILE.findall(GUIDE.read_text("utf-8")))
+    install(tmp_path, tomllib.loads(files.pop("pyproject.toml"))["project"]["entry-points"])
+    (tmp_path / "convenor_pager").mkdir()
+    for name, code in files.items():
+        (tmp_path / name).write_text(code, "utf-8")
+    port, ids = free_port(), count()
+    settings = {
+        "CONVENOR_WEB_PORT": str(port),
+        "CONVENOR_DATABASE_URL": database_url,
+        "PAGER_TOKEN": "secret",
+    }
+    env = environment(tmp_path, PYTHONPATH=f"{ROOT}{os.pathsep}{tmp_path}", **settings)
+    program = await asyncio.create_subprocess_exec(
+        *WORDS, "run", cwd=tmp_path, env=env, stdout=asyncio.subprocess.PIPE
+    )
+    try:
+        async with aiohttp.ClientSession(f"http://127.0.0.1:{port}") as web, asyncio.timeout(120):
+
+            async def types(user: str, text: str, token: str = "secret") -> str:
+                line = {"id": next(ids), "user": user, "room": "tea", "text": text}
+                while program.returncode is None:
+                    try:
+                        answer = await web.post("/pager/lines", json=line, headers={"Authorization": token})
+                    except aiohttp.ClientConnectionError:
+                        await asyncio.sleep(0.05)  # It is still starting.
+                        continue
+                    if answer.status in (200, 401):
+                        return await answer.text() or str(answer.status)
+                raise AssertionError("Convenor has ended")
+
+            assert await types("eve", "/help", token="guessed") == "401"
+            assert "Tea is ready" in await types("ana", '/group create "Tea"')
+            await types("ana", "/join government")
+            assert "Thanked" not in await types("eve", "/thanks"), "eve is no member"
+            assert await types("ana", "/thanks") == "Thanked 1 time."
+            assert "thanks that you gave" in (await types("ana", "/privacy export")).lower()
+            await types("ana", '/poll "Green tea?"')
+            while "Green tea?" not in posts(tmp_path):
+                assert program.returncode is None
+                await asyncio.sleep(0.05)
+            assert "Green tea?" in await types("ana", "/inbox")
+            assert "You voted" in await types("ana", "/vote P-1 yes")
+    finally:
+        if program.returncode is None:
+            program.terminate()
+        printed, _ = await program.communicate()
+    assert b"Convenor serves pager." in printed
+
+
+@pytest.mark.parametrize(
+    ("value", "why"),
+    [
+        ("no_such_module:feature", "cannot be loaded"),
+        ("json:loads", "is no Feature"),
+        ("commands.action_items:feature", "there is a feature 'action' already"),
+    ],
+)
+def test_a_package_that_cannot_be_used_is_named(
+    value: str, why: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    install(tmp_path, {plugins.FEATURES: {"odd": value}})
+    monkeypatch.setattr(sys, "path", [*sys.path, str(tmp_path)])
+    with pytest.raises(SettingsError, match=f"The package convenor-pager cannot be used: .*{why}"):
+        plugins.all_features.__wrapped__()
+
+
+def test_a_package_that_is_called_like_a_feature_of_ours_is_told_so_before_it_is_loaded(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    install(tmp_path, {plugins.FEATURES: {"glossary": "its_tables_clash:feature"}})
+    monkeypatch.setattr(sys, "path", [*sys.path, str(tmp_path)])
+    with pytest.raises(SettingsError, match="a feature 'glossary' already, so this one needs another name"):
+        plugins.all_features.__wrapped__()

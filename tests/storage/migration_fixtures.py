@@ -1,0 +1,150 @@
+"""Databases with data, as earlier versions left them, for the test that migrates them: `databases/*.json`.
+
+Before each release, its own is added: `python -m tests.storage.migration_fixtures 0.2.0`. It plays `databases/filled.play`.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import json
+import sqlite3
+import sys
+from contextlib import closing
+from datetime import datetime, timedelta
+from pathlib import Path
+from tempfile import TemporaryDirectory
+from typing import Any
+
+import sqlalchemy as sa
+
+from adapters.console.play import perform
+from adapters.console.script import read_script
+from bot.addresses import AccountRef
+from bot.models.notifications import MAILED
+from bot.ports import NewAddresses, SentLetter
+from storage.account import delegations, email_changes, retention, revocations
+from storage.db.database import Database
+from storage.db.migrate import upgrade
+from storage.digests import mentions
+from storage.engine import outages, sent_emails
+from storage.engine.vault import StoredVault
+from storage.groups import mailing_lists
+from storage.integrations import webhooks
+from tests.support import new_features
+from tests.support.harness import World
+from tests.support.scenarios.linked_accounts import bind, code_of
+
+FOLDER = Path(__file__).parent / "databases"
+
+
+async def make(path: Path) -> datetime:
+    """Fills an SQLite database, and returns the time at its end."""
+    world = World(f"sqlite:///{path}")
+    await world.stage.open()
+    try:
+        lines, faults = read_script((FOLDER / "filled.play").read_text(encoding="utf-8"))
+        assert not faults, faults
+        for line in lines:
+            step = await perform(world.stage, line)
+            assert step.ok, f"{step.by}: {step.said}\n{step.text}"
+        for example in new_features.examples():
+            await world.person("ana").says(example, "#tea")
+        await _add_the_rest(world)
+    finally:
+        await world.stage.close()
+    return world.now
+
+
+async def _add_the_rest(world: World) -> None:
+    """What no line of a play makes."""
+    await bind(world, "hal", "harold")
+    await code_of(world.person("ana"))
+    assert not (await world.person("mia").whispers("/member link AAAA-BBBB-CCCC")).ok
+    await StoredVault(world.app.store, "secret").put("slack", "T1", "token")
+    await world.app.store.write(lambda tx: mentions.add(tx, 1, 2))
+    await world.app.store.write(lambda tx: outages.begin(tx, "slack:T1/", "no route", world.now, world.now))
+    await world.app.store.write(lambda tx: mailing_lists.ask(tx, "tea@example.org", "c0de", 1, 1, world.now))
+    hook = webhooks.Webhook(
+        key="h00k", group_id=1, number=1, host="example.org", since=world.now, owner_number=1
+    )
+    await world.app.store.write(lambda tx: tx.add(hook))
+    await world.app.store.write(lambda tx: webhooks.hear(tx, hook.key, "D-1", "d1gest", is_done=False))
+    kept = retention.Forgetting(person_id=2, is_kept=True, at=world.now, counted_at=world.now)
+    await world.app.store.write(lambda tx: retention.keep(tx, kept))
+    reader, until = AccountRef(MAILED, "", "1da"), world.now + timedelta(days=30)
+    letter = SentLetter("m4rk", reader, (), "", world.now, until)
+    await world.app.store.write(lambda tx: sent_emails.keep(tx, letter))
+    answer = sent_emails.LetterAnswer(key="k3y", account=str(reader), replies_to="", reply="", at=world.now)
+    await world.app.store.write(lambda tx: sent_emails.promise_answer(tx, answer))
+    await world.app.store.write(
+        lambda tx: sent_emails.spend_new_addresses(tx, NewAddresses.LINKS, world.now, 1, 1)
+    )
+    await world.app.store.write(lambda tx: delegations.add(tx, reader, 1))
+    await world.app.store.write(lambda tx: email_changes.add(tx, "ch4nge", reader, world.now))
+    await world.app.store.write(lambda tx: revocations.revoke(tx, reader, world.now))
+
+
+def write(file: Path) -> None:
+    """Writes all rows as JSON. Raises AssertionError, which names the tables that are still empty."""
+    with TemporaryDirectory() as folder:
+        path = Path(folder) / "filled.db"
+        at = asyncio.run(make(path))
+        with closing(sqlite3.connect(path)) as database:
+            tables = {
+                table: _rows(database, table)
+                for (table,) in database.execute(
+                    "SELECT name FROM sqlite_master WHERE type = 'table' AND name NOT LIKE 'sqlite_%' ORDER BY name"
+                )
+            }
+    empty = [table for table, rows in tables.items() if len(rows) == 1]
+    assert not empty, f"Nothing is in {', '.join(empty)}: add a line to {FOLDER / 'filled.play'}."
+    parts = [f'"at": {json.dumps(at.isoformat())}']
+    for table, rows in tables.items():
+        parts.append(
+            f'"{table}": [\n' + ",\n".join(json.dumps(row, ensure_ascii=False) for row in rows) + "\n]"
+        )
+    file.write_text("{\n" + ",\n".join(parts) + "\n}\n", encoding="utf-8")
+
+
+def _rows(database: sqlite3.Connection, table: str) -> list[Any]:
+    """The names of the columns, then each row."""
+    found = database.execute(f'SELECT * FROM "{table}"')
+    return [[column[0] for column in found.description], *map(list, found)]
+
+
+def load(database: Database, name: str) -> datetime:
+    """Fills an empty database with what `write` wrote, in the version of that time. Returns the time at its end."""
+    tables = json.loads((FOLDER / f"{name}.json").read_text(encoding="utf-8"))
+    at = datetime.fromisoformat(tables.pop("at"))
+    _, (version,) = tables.pop("alembic_version")
+    upgrade(database, version)
+    with database.schema_change() as connection:
+        order = list(tables)  # SQLite checks references at the end of the migration.
+        if not database.sqlite:
+            connection.exec_driver_sql("SET LOCAL TIME ZONE 'UTC'")
+            order = [table for table, _ in sa.inspect(connection).get_sorted_table_and_fkc_names() if table]
+        for table in order:
+            if len(tables.get(table, ())) > 1:
+                _fill(connection, table, *tables[table])
+    return at
+
+
+def _fill(connection: sa.Connection, table: str, columns: list[str], *rows: list[Any]) -> None:
+    names = ", ".join(f'"{column}"' for column in columns)
+    if connection.dialect.name == "sqlite":
+        marks = ", ".join("?" * len(columns))
+        connection.exec_driver_sql(f'INSERT INTO "{table}" ({names}) VALUES ({marks})', [*map(tuple, rows)])
+        return
+    # PostgreSQL reads each text as the type of its column.
+    marks = ", ".join(["%s"] * len(columns))
+    texts = [tuple(None if value is None else str(value) for value in row) for row in rows]
+    connection.exec_driver_sql(f'INSERT INTO "{table}" ({names}) VALUES ({marks})', texts)
+    if "id" in columns and isinstance(rows[0][columns.index("id")], int):
+        last = f'(SELECT max(id) FROM "{table}")'
+        connection.exec_driver_sql(f"""SELECT setval(pg_get_serial_sequence('"{table}"', 'id'), {last})""")
+
+
+if __name__ == "__main__":
+    if len(sys.argv) != 2:
+        sys.exit("Name the release: python -m tests.storage.migration_fixtures 0.2.0")
+    write(FOLDER / f"{sys.argv[1]}.json")

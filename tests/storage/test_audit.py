@@ -1,0 +1,324 @@
+"""The record: one unbroken chain whatever happens at once, and nobody can change it unseen."""
+
+from __future__ import annotations
+
+import asyncio
+import json
+from collections import Counter
+from collections.abc import AsyncIterator, Callable, Iterator, Mapping
+from datetime import datetime, timedelta
+from typing import Any
+
+import pytest
+import sqlalchemy as sa
+
+import commands.general.audit
+from bot.framework.feature import Registry
+from bot.models import audit_chain
+from bot.ports import Clock, Gateway
+from commands.general.audit.handlers import verification
+from storage import audit
+from storage.audit import ENTRY, OPENING
+from storage.engine.idempotency import REQUEST
+from storage.session import Session
+from tests.bot.engine.test_dispatcher import house, open_house
+from tests.support import sample_feature
+from tests.support.harness import START, World, text_of
+
+REGISTRY = Registry((sample_feature.feature, commands.record.feature))
+
+
+def make(url: str, gateways: Mapping[str, Gateway], clock: Clock) -> sample_feature.TeaRoom:
+    return sample_feature.build(url, gateways, clock, registry=REGISTRY)
+
+
+@pytest.fixture
+async def library(story_url: str) -> AsyncIterator[World]:
+    """A tea house with a record that people can look at."""
+    world = World(story_url, make)
+    await world.stage.open()
+    yield world
+    await world.stage.close()
+
+
+async def entries(world: World) -> list[audit.Entry]:
+    group = await house(world)
+    return await world.reads(lambda tx: list(audit.entries(tx, group)))
+
+
+async def verdict(world: World) -> str:
+    """What `/record verify` says, in one line."""
+    return (await world.person("ana").says("/record verify")).text.replace("\n", " ")
+
+
+# As it should be
+
+
+async def test_an_entry_is_canonical_and_names_nobody(library: World) -> None:
+    ana, _ = await open_house(library)
+    await ana.says('/tea cup "blue" reason:"since Ben broke mine"')
+    entry = (await entries(library))[-1]
+    body = json.loads(entry.body)
+    assert audit_chain.canonical(body) == entry.body
+    assert (body["seq"], body["kind"], body["by"], body["subject"]) == (3, "tea.cup", "participant 1", "C-1")
+    assert body["facts"] == {"note": "blue"}
+    assert body["at"] == "2026-12-01T09:00:00.000000Z"
+    assert "Ben" not in entry.body
+    assert "ana" not in entry.body
+    ((seq, field, salt, value, _),) = await library.reads(lambda tx: list(audit.openings(tx, 1)))
+    assert (seq, field, value) == (3, "reason", "since Ben broke mine")
+    assert body["personal"] == {"reason": audit_chain.commitment(salt, "reason", value)}
+    assert salt not in entry.body
+
+
+@pytest.mark.logs_errors("fault")
+async def test_the_chain_holds_whatever_happens_at_once(library: World) -> None:
+    ana, ben = await open_house(library)
+    await ana.says("/tea house Assam", "#assam")
+    lines = [
+        "/tea cup",
+        "/tea sip",
+        "/tea spill how:late-fault",
+        "/tea hello",
+        "/tea spill how:late-refuse",
+        "/tea cup note:x",
+    ] * 6
+    requests = [who.request(line) for line in lines for who in (ana, ben)]
+    requests += [ana.request("/tea cup", "#assam") for _ in range(10)]
+    answers = await asyncio.gather(*(library.sends(request) for request in requests))
+    assert sum("Here is" in text_of(answer) for answer in answers) == 34
+    found = await entries(library)
+    assert [entry.seq for entry in found] == list(range(1, len(found) + 1))
+    assert audit_chain.verify((entry.body, entry.hash) for entry in found) == audit_chain.Intact(
+        38, found[-1].hash
+    )
+    assert [entry.subject for entry in found if entry.kind == "tea.cup"] == [f"C-{n}" for n in range(1, 25)]
+    assert "38" in await verdict(library)
+    assert (await ana.says("/record verify", "#assam")).ok
+
+
+async def test_the_chain_goes_on_after_a_restart(library: World) -> None:
+    ana, _ = await open_house(library)
+    for _ in range(3):
+        await ana.says("/tea cup")
+        await library.restarts()
+    found = await entries(library)
+    assert audit_chain.verify((entry.body, entry.hash) for entry in found) == audit_chain.Intact(
+        5, found[-1].hash
+    )
+
+
+class Jumping:
+    """A clock that somebody sets back: which no clock should, and all do."""
+
+    leap = timedelta(0)
+
+    def __init__(self, *moments: datetime) -> None:
+        self.moments = list(moments)
+
+    def now(self) -> datetime:
+        return self.moments.pop(0) if len(self.moments) > 1 else self.moments[0]
+
+    def hears(self, moment: datetime) -> None:
+        """It listens to nobody."""
+
+
+async def test_time_never_goes_back_within_a_group(story_url: str) -> None:
+    hours = [0, 5, 1, 6, 2, -30, 3, 7, 0]
+    clock = Jumping(START)
+    room = sample_feature.build(story_url, {}, clock)
+    callers = World(story_url).stage.callers
+    try:
+        await room.engine.handle(callers.says("ana", "/tea house Ceylon", sample_feature.channel()))
+        for hour in hours:
+            clock.moments = [START + timedelta(hours=hour)]
+            await room.engine.handle(callers.says("ana", "/tea cup", sample_feature.channel()))
+        found = await room.store.read(lambda tx: list(audit.entries(tx, 1)))
+    finally:
+        await room.close()
+    moments = [entry.at for entry in found]
+    assert len(moments) == len(hours) + 1
+    assert moments == sorted(moments)
+    assert max(moments) == START + timedelta(hours=7)
+    assert [json.loads(entry.body)["at"] for entry in found] == [
+        audit_chain.stamp(moment) for moment in moments
+    ]
+
+
+async def test_time_never_goes_back_among_those_who_share_a_commit(story_url: str) -> None:
+    clock = Jumping(START)
+    room = sample_feature.build(story_url, {}, clock)
+    callers = World(story_url).stage.callers
+    try:
+        await room.engine.handle(callers.says("ana", "/tea house Ceylon", sample_feature.channel()))
+        # Ahead of the founding, and ever less so.
+        clock.moments = [START + timedelta(seconds=second) for second in range(100, 0, -1)]
+        cups = (
+            room.engine.handle(callers.says("ana", "/tea cup", sample_feature.channel())) for _ in range(20)
+        )
+        await asyncio.gather(*cups)
+        found = await room.store.read(lambda tx: list(audit.entries(tx, 1)))
+        moments = await room.store.read(lambda tx: list(tx.exec(sa.select(REQUEST.c.at))))
+    finally:
+        await room.close()
+    first = found[1].at
+    assert first > START + timedelta(seconds=80), "the clock went back after it"
+    assert [entry.at for entry in found] == [START, *[first] * 20]
+    # Not only the entries: all that happens in a command happens at that moment.
+    assert {moment for (moment,) in moments} == {START, first}
+
+
+async def test_what_the_clock_does_is_not_put_before_what_happened(story_url: str) -> None:
+    clock = Jumping(START)
+    room = sample_feature.build(story_url, {}, clock)
+    callers = World(story_url).stage.callers
+    try:
+        for line in ("/tea house Ceylon", "/tea cup", '/tea boil C-1 "in 1 hour"'):
+            await room.engine.handle(callers.says("ana", line, sample_feature.channel()))
+        clock.moments = [START + timedelta(hours=5)]
+        await room.engine.handle(callers.says("ana", "/tea cup", sample_feature.channel()))
+        clock.moments = [START + timedelta(hours=2)]
+        await room.scheduler.run_pending()
+        found = await room.store.read(lambda tx: list(audit.entries(tx, 1)))
+    finally:
+        await room.close()
+    assert [(entry.kind, entry.at - START) for entry in found[-2:]] == [
+        ("tea.cup", timedelta(hours=5)),
+        ("tea.whistle", timedelta(hours=5)),
+    ]
+
+
+# Tampering: somebody with the database in their hands
+
+_seq = sa.bindparam("which", type_=sa.Integer)
+_AT = ENTRY.c.seq == _seq
+
+
+def _change(**values: Any) -> Callable[[Session], None]:
+    """Changes entry 4."""
+    statement = sa.update(ENTRY).where(_AT).values(**values)
+    return lambda tx: _do(tx, statement, which=4)
+
+
+def _do(tx: Session, statement: Any, **values: Any) -> None:
+    assert tx.exec(statement, params=values).rowcount == 1
+
+
+def _rewrite(tx: Session) -> None:
+    """Another fact in entry 4, with a hash that fits."""
+    before, found = (entry for entry in audit.entries(tx, 1) if entry.seq in (3, 4))
+    body = audit_chain.canonical({**json.loads(found.body), "facts": {"note": "another"}})
+    fits = audit_chain.link(before.hash, audit_chain.digest(body))
+    statement = sa.update(ENTRY).where(_AT).values(body=body, hash=fits)
+    _do(tx, statement, which=4)
+
+
+def _swap(tx: Session) -> None:
+    """Entries 4 and 5 change places."""
+    move = sa.update(ENTRY).where(_AT).values(seq=sa.bindparam("to", type_=sa.Integer))
+    for which, to in ((4, 99), (5, 4), (99, 5)):
+        _do(tx, move, which=which, to=to)
+
+
+def _insert(tx: Session) -> None:
+    """Entry 5 once more, behind the last."""
+    (found,) = [entry for entry in audit.entries(tx, 1) if entry.seq == 5]
+    tx.exec(
+        audit._INSERT_ENTRY,
+        params={
+            "group_id": 1,
+            "seq": 7,
+            "at": found.at,
+            "by": found.by,
+            "kind": found.kind,
+            "subject": found.subject,
+            "body": found.body,
+            "hash": found.hash,
+        },
+    )
+
+
+def _delete(which: int) -> Callable[[Session], None]:
+    statement = sa.delete(ENTRY).where(_AT)
+    return lambda tx: _do(tx, statement, which=which)
+
+
+def _reopen(tx: Session) -> None:
+    """Another reason for entry 3 than was given."""
+    _do(tx, sa.update(OPENING).where(OPENING.c.seq == _seq).values(value="no reason"), which=3)
+
+
+TAMPERING = {
+    "another body": _change(body='{"at":"2026-12-01T09:00:00.000000Z"}'),
+    "another hash": _change(hash="0" * 64),
+    "no JSON": _change(body="x", hash=audit_chain.digest("x")),
+    "a fact, and its hash": _rewrite,
+    "another moment beside the entry": _change(at=START - timedelta(days=1)),
+    "somebody else beside the entry": _change(by=2),
+    "another kind beside the entry": _change(kind="tea.stolen"),
+    "another subject beside the entry": _change(subject="C-9"),
+    "one deleted in the middle": _delete(5),
+    "the last deleted": _delete(6),
+    "one put in": _insert,
+    "two exchanged": _swap,
+    "another reason": _reopen,
+}
+
+
+async def test_tampering_is_detected(library: World) -> None:
+    ana, _ = await open_house(library)
+    await ana.says("/tea cup reason:mine")
+    for note in "abc":
+        await ana.says(f"/tea cup note:{note}")
+    true = await library.reads(lambda tx: {each: list(tx.exec(sa.select(each))) for each in (ENTRY, OPENING)})
+    inserts = {each: sa.insert(each).inline() for each in true}
+
+    def put_back(tx: Session) -> None:
+        for table in reversed(true):
+            tx.exec(sa.delete(table))
+        for table, rows in true.items():
+            tx.exec(inserts[table], params=[dict(zip(table.c.keys(), row, strict=True)) for row in rows])
+
+    for how, tamper in TAMPERING.items():
+        assert "All 6 entries fit together." in await verdict(library)
+        await library.app.store.write(tamper)
+        assert "Somebody changed the record." in await verdict(library), how
+        await library.app.store.write(put_back)
+
+
+async def test_who_checks_a_long_record_shares_the_last_check(
+    library: World, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """Only what is new is read, until all of it is checked again an hour later."""
+    monkeypatch.setattr(verification, "SHORT", 3)
+    read = Counter[int]()
+    entries = audit.entries
+
+    def counted(tx: Session, group_id: int, after: int = 0) -> Iterator[audit.Entry]:
+        for entry in entries(tx, group_id, after):
+            read[entry.seq] += 1
+            yield entry
+
+    monkeypatch.setattr(audit, "entries", counted)
+    ana, _ = await open_house(library)
+    for _ in range(3):
+        await ana.says("/tea cup")
+    for _ in range(10):
+        assert "All 5 entries" in await verdict(library)
+    await ana.says("/tea cup")
+    assert "All 6 entries" in await verdict(library)
+    assert read == dict.fromkeys(range(1, 7), 1)
+    await library.app.store.write(_change(body="x"))
+    assert "All 6 entries" in await verdict(library)
+    await library.passes(hours=1)
+    assert "Somebody changed the record. Entry 4" in await verdict(library)
+
+
+async def test_erasing_what_is_personal_leaves_the_chain_valid(library: World) -> None:
+    ana, _ = await open_house(library)
+    await ana.says("/tea cup reason:mine")
+    await ana.says("/tea cup")
+    good = await verdict(library)
+    await library.app.store.write(lambda tx: tx.exec(sa.delete(OPENING)).rowcount)
+    assert await verdict(library) == good
+    assert await library.reads(lambda tx: list(audit.openings(tx, 1))) == []

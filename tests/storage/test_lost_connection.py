@@ -1,0 +1,57 @@
+"""PostgreSQL goes away while it commits: people are told the truth, and nothing is done twice."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from pathlib import Path
+from tempfile import TemporaryDirectory
+
+import pytest
+
+from bot.errors import Why
+from tests.storage.tcp_proxy import Wire
+from tests.support.harness import World
+from tests.support.scenarios.poll_group import entries, four
+
+
+@pytest.fixture
+def wire(postgres_url: str) -> Iterator[Wire]:
+    with TemporaryDirectory(prefix="wire") as folder:  # The path of a socket has to be short.
+        yield Wire(postgres_url, Path(folder))
+
+
+async def test_a_commit_whose_answer_is_lost_is_done_once_and_answered(wire: Wire) -> None:
+    with wire:
+        world = World(wire.url)
+        await world.stage.open()
+        try:
+            ana, ben, *_ = await four(world)
+            await ana.says('/poll open "Adopt?"')
+            wire.cut = True
+            heard = await ben.presses("Yes", on="P-1")
+            assert heard.ok, heard.text
+            assert (await entries(world, "P-1")).count("ballot.cast") == 1
+        finally:
+            await world.stage.close()
+
+
+@pytest.mark.logs_errors("store_unavailable")
+async def test_who_cannot_be_answered_for_sure_is_told_so_and_can_look(wire: Wire) -> None:
+    with wire:
+        world = World(wire.url)
+        await world.stage.open()
+        try:
+            ana, ben, *_ = await four(world)
+            await ana.says('/poll open "Adopt?"')
+            wire.cut, wire.mends = True, False
+            button = world.stage.pressed("ben", "Yes", "P-1")
+            assert button is not None
+            answer = await world.sends(button)
+            world.stage.answer = answer
+            assert "I cannot tell whether this was done" in str(answer)
+            wire.mend()
+            shown = await ben.says("/poll show P-1")
+            assert shown.why is not Why.BUSY
+            assert "You voted yes" in shown.text
+        finally:
+            await world.stage.close()

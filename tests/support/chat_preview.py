@@ -1,0 +1,175 @@
+"""A channel as Slack and Discord show it on a phone: HTML made of what the platforms really get.
+
+Sizes and colours follow their apps. It is for measuring how much room messages take, and for looking at them.
+"""
+
+from __future__ import annotations
+
+import re
+from base64 import b64encode
+from collections.abc import Iterable
+from datetime import UTC, datetime
+from html import escape
+from typing import Any, Final
+
+from discord import ComponentType
+
+from adapters.discord import rendering as discord_rendering
+from adapters.discord import result_bars
+from adapters.slack import pagination as slack_pages
+from bot.models.interactions import View
+from tests.adapters.discord.limit_checks import components_of
+
+Json = dict[str, Any]
+WIDTH: Final = 375
+STYLE: Final = """<style>
+* {box-sizing: border-box; margin: 0}
+body {font-family: "DejaVu Sans Condensed", "Noto Sans", sans-serif}
+.channel {overflow-wrap: anywhere; padding: 4px 0}
+.day {font-size: 12px; line-height: 20px; text-align: center; color: var(--grey)}
+.message {display: flex; gap: 10px; padding: 6px 12px}
+.message > div {flex: 1; min-width: 0}
+.avatar {flex: 0 0 36px; height: 36px; line-height: 36px; text-align: center; color: #fff; background: #1d3557}
+.app {font-size: 10px; padding: 1px 4px; margin: 0 6px; border-radius: 3px; background: var(--button)}
+h3 {font-size: 17px; line-height: 22px}
+small {display: block; font-size: 12.5px; line-height: 17px; color: var(--grey)}
+header small {display: inline}
+.thread {white-space: nowrap; overflow: hidden; text-overflow: ellipsis}
+a {color: var(--link)}
+.blocks {display: grid; grid-template-columns: minmax(0, 1fr); gap: 7px; margin-top: 2px}
+.row {display: flex; flex-wrap: wrap; gap: 8px}
+.row span {font-size: 14px; line-height: 30px; padding: 0 11px; border-radius: 7px}
+.row .menu {flex: 1 0 70%; color: var(--grey)}
+.chart {display: flex; justify-content: space-around; align-items: end; height: 120px; text-align: center}
+.chart small {overflow-wrap: normal; font-size: 11px}
+.chart i {display: inline-block; width: 16px; margin: 0 1px}
+img {display: block; width: 100%}
+.slack {font-size: 15px; line-height: 22px; color: #1d1c1d; background: #fff}
+.slack {--grey: #616061; --link: #1264a3; --button: #e8e8e8}
+.slack .avatar {border-radius: 8px}
+.slack .row span {border: 1px solid #bbb; font-weight: 700}
+.discord {font-size: 16px; line-height: 22px; color: #dbdee1; background: #313338}
+.discord {--grey: #949ba4; --link: #00a8fc; --button: #4e5058}
+.discord .avatar {border-radius: 50%}
+.discord .blocks {padding: 12px; border: 1px solid #3f4147; border-radius: 8px; background: #2b2d31}
+.discord .row span {color: #fff; background: var(--button)}
+</style>"""
+_SERIES: Final = ("#1264a3", "#e8912d", "#868686")
+
+
+def channel(platform: str, messages: Iterable[tuple[datetime, View]], now: datetime) -> str:
+    """`messages`: each with when it was posted, the oldest first. Use it with `STYLE`, in a window of `WIDTH`."""
+    drawn, day = [], None
+    for at, view in messages:
+        if at.date() != day:
+            day = at.date()
+            drawn.append(f'<p class="day">{at:%A}, {at.day} {at:%B}</p>')
+        author = f'<header><b>Convenor</b><span class="app">APP</span><small>{at:%H:%M}</small></header>'
+        body = _on_slack(view, now) if platform == "slack" else _on_discord(view, now)
+        drawn.append(f'<div class="message"><b class="avatar">C</b><div>{author}{body}</div></div>')
+    return f'<div class="channel {platform}">{"".join(drawn)}</div>'
+
+
+def _row(controls: Iterable[tuple[str, bool]]) -> str:
+    """Each has its label, and whether it is a menu."""
+    drawn = (
+        f'<span class="{"menu" * is_menu}">{escape(label)}{" ▾" * is_menu}</span>'
+        for label, is_menu in controls
+    )
+    return f'<div class="row">{"".join(drawn)}</div>'
+
+
+def _on_slack(view: View, now: datetime) -> str:
+    (page,) = slack_pages.posted(view, 1)
+    reply = '<small class="thread">replied to a thread</small>' if view.answers else ""
+    return f'{reply}<div class="blocks">{"".join(_block(each, now) for each in page.blocks)}</div>'
+
+
+def _block(block: Json, now: datetime) -> str:
+    match block["type"]:
+        case "header":
+            return f"<h3>{escape(block['text']['text'])}</h3>"
+        case "section":
+            return f"<p>{_mrkdwn(block['text']['text'], now)}</p>"
+        case "context":
+            return f"<small>{_mrkdwn(block['elements'][0]['text'], now)}</small>"
+        case "actions":
+            return _row(
+                ((each.get("text") or each["placeholder"])["text"], "options" in each)
+                for each in block["elements"]
+            )
+        case _:
+            return f"<b>{escape(block['title'])}</b>{_chart(block['chart'])}"
+
+
+def _chart(chart: Json) -> str:
+    series = list(zip(chart["series"], _SERIES, strict=False))
+    most = max(point["value"] for each, _ in series for point in each["data"])
+
+    def bars_of(at: int) -> str:
+        heights = ((70 * each["data"][at]["value"] // most, colour) for each, colour in series)
+        return "".join(
+            f'<i style="height: {height}px; background: {colour}"></i>' for height, colour in heights
+        )
+
+    columns = (
+        f"<div>{bars_of(at)}<small>{escape(name)}</small></div>"
+        for at, name in enumerate(chart["axis_config"]["categories"])
+    )
+    legend = " ".join(
+        f'<span style="color: {colour}">■</span> {escape(each["name"])}' for each, colour in series
+    )
+    return f'<div class="chart">{"".join(columns)}</div><small>{legend}</small>'
+
+
+def _mrkdwn(text: str, now: datetime) -> str:
+    """It comes escaped as HTML is."""
+
+    def date(found: re.Match[str]) -> str:
+        at = datetime.fromtimestamp(int(found[1]), UTC)
+        near = {-1: "yesterday", 0: "today", 1: "tomorrow"}.get((at.date() - now.date()).days)
+        return found[2].format(date_short_pretty=near or f"{at:%b} {at.day}", time=f"{at:%H:%M}")
+
+    text = re.sub(r"<!date\^(\d+)\^([^|]*)\|[^>]*>", date, text)
+    text = re.sub(r"<(?:https[^|]*\|([^>]*)|(@[^>]*))>", r"<a>\1\2</a>", text)
+    return re.sub(r"\*([^*\n]+)\*", r"<b>\1</b>", text).replace("\n", "<br>")
+
+
+def _on_discord(view: View, now: datetime) -> str:
+    (frame,) = components_of(discord_rendering.posted(view, 1).view())
+    colour = frame.get("accent_color")
+    line = f"border-left: 4px solid #{colour:06x}" if colour else ""
+    return f'<div class="blocks" style="{line}">{"".join(_component(each, now) for each in frame["components"])}</div>'
+
+
+def _component(component: Json, now: datetime) -> str:
+    match ComponentType(component["type"]):
+        case ComponentType.text_display:
+            return f"<div>{''.join(_markdown(line, now) for line in component['content'].splitlines())}</div>"
+        case ComponentType.action_row:
+            return _row(
+                (each.get("label") or each["placeholder"], "options" in each)
+                for each in component["components"]
+            )
+        case ComponentType.media_gallery:
+            picture = result_bars.drawn(component["items"][0]["media"]["url"].removeprefix("attachment://"))
+            return f'<img src="data:image/png;base64,{b64encode(picture).decode()}">'
+        case _:
+            return "<div></div>"  # A separator: one more gap.
+
+
+def _markdown(line: str, now: datetime) -> str:
+    def date(found: re.Match[str]) -> str:
+        at = datetime.fromtimestamp(int(found[1]), UTC)
+        if found[2] != "R":
+            return f"{at.day} {at:%B %Y %H:%M}"
+        hours = round((at - now).total_seconds() / 3600)
+        length = f"{abs(hours)} hours" if abs(hours) < 36 else f"{round(abs(hours) / 24)} days"
+        length = length if hours else f"{abs(at - now).seconds // 60} minutes"
+        return f"in {length}" if at >= now else f"{length} ago"
+
+    tag = {"###": "h3", "-#": "small"}.get(line.partition(" ")[0], "p")
+    text = re.sub(r"<t:(\d+):(\w)>", date, line if tag == "p" else line.partition(" ")[2])
+    text = re.sub(r"\[([^\]]*)\]\([^)]*\)|&lt;(@\w+)&gt;", r"<a>\1\2</a>", escape(text))
+    text = re.sub(r"\\(.)", r"\1", re.sub(r"\*\*([^*]+)\*\*", r"<b>\1</b>", text))
+    return f"<{tag}>{text}</{tag}>"

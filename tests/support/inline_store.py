@@ -1,0 +1,77 @@
+"""A store without threads, for stories in which one thing happens after the other.
+
+Waking another thread for each transaction was two fifths of a story's work. Batches, commits and rollbacks are those of
+the real store. Its threads work in the tests that tests/conftest.py names, and in each program that a test starts.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import threading
+from collections.abc import Callable, Sequence
+from typing import TypeVar
+
+import sqlalchemy as sa
+
+from storage.db.database import Database
+from storage.db.store import Connection, Store, _Outcome, _Queue, _waiting
+from storage.session import Session
+
+R = TypeVar("R")
+
+
+class _Borrower(Connection):
+    """Reads with the writer's connection to SQLite. One of its own would read all pages anew after each commit."""
+
+    def __init__(self, database: Database, writer: Connection) -> None:
+        super().__init__(database, writes=False)
+        self._writer, self._changes = writer, 0
+
+    def open(self) -> sa.Connection:
+        connection = self._writer.open()
+        self._driver = self._writer._driver
+        self._changes = self._driver.total_changes
+        return connection
+
+    def end(self) -> None:
+        assert self._driver.total_changes == self._changes, "SQLite would not let a reader write"
+        super().end()
+
+    def close(self) -> None:
+        self._driver = None
+
+
+class SameThreadStore(Store):
+    """Runs transactions in the event loop, once all that is ready has had its turn."""
+
+    def _start(self) -> list[threading.Thread]:
+        self._reader = Connection(self.database, writes=False)
+        if self.database.sqlite:
+            self._reader = _Borrower(self.database, self._connection)
+        return []
+
+    def _ask(
+        self, queue: _Queue, work: Callable[[Session], R], lane: str = "", long: bool = False
+    ) -> asyncio.Future[R]:
+        answer = super()._ask(queue, work, lane, long)
+        loop = answer.get_loop()
+        if getattr(loop, "_ready", True):
+            loop.call_soon(self._drain, queue)
+        else:  # Nobody else is ready, and a turn of the loop costs as much as a short transaction.
+            self._drain(queue)
+        return answer
+
+    def _drain(self, queue: _Queue) -> None:
+        if waiting := _waiting(queue):
+            self._run(queue, self._connection if queue is self._writes else self._reader, waiting)
+
+    def _give(self, outcomes: Sequence[_Outcome], promised: bool = False) -> None:
+        if not outcomes[0].work.loop.is_closed():
+            self._answer(outcomes, promised)
+
+    def close(self) -> None:
+        for queue in (self._writes, self._reads, self._long_reads):
+            self._drain(queue)
+        super().close()
+        self._connection.close()
+        self._reader.close()

@@ -1,0 +1,61 @@
+"""The English words that `typed.toml` may translate, because a declaration or the code looks for them."""
+
+from __future__ import annotations
+
+import ast
+import re
+from collections.abc import Iterator
+from pathlib import Path
+
+from babel import Locale
+
+from bot.framework.commands import Choice
+from bot.framework.signature import spec_of
+from bot.i18n.catalog import languages
+from bot.i18n.input_words import SAME
+from bot.models.members import OFFERED_STAKEHOLDERS
+from commands import FEATURES
+
+ROOT = Path(__file__).parent.parent
+LOOKUPS = re.compile(r"\b(?:one_of|EnglishWords|in_english|spellings|pattern)\(")
+
+
+def list_command_names() -> set[str]:
+    """List all paths, short names and aliases."""
+    commands = (handler.command for feature in FEATURES for handler in feature.commands)
+    return {name for command in commands if command.right.of_people for name in spec_of(command).names}
+
+
+def list_known_words() -> set[str]:
+    """List the declared names, their words, and the words in modules that look up translations."""
+    names = list_command_names()
+    words = {*names, *(word for name in names for word in name.split()), *SAME}
+    words |= {text.source for text in OFFERED_STAKEHOLDERS}
+    words |= {str(Locale.parse(code).english_name).lower() for code in languages()}
+    for handler in (handler for feature in FEATURES for handler in feature.commands):
+        for param in spec_of(handler.command).params:
+            words.add(param.name)
+            if isinstance(param.kind, Choice):
+                words |= {re.sub("[-_]", " ", member.value) for member in param.kind.of}
+                words |= {word for _, listed in param.kind.also for word in listed.split(", ")}
+    for path in (*(ROOT / "bot").rglob("*.py"), *(ROOT / "commands").rglob("*.py")):
+        if LOOKUPS.search(source := path.read_text(encoding="utf-8")):
+            for literal in _list_literals(ast.parse(source)):
+                words |= {
+                    *re.findall(r"\{([a-z ]+)\}", literal),
+                    *re.split(r", |\|", literal),
+                    *literal.split(),
+                }
+                words.add(literal)
+    return words
+
+
+def _list_literals(node: ast.AST) -> Iterator[str]:
+    """Yield the strings in code, except for docstrings and messages."""
+    is_message = isinstance(node, ast.Call) and ast.unparse(node.func) in ("Text", "Plural")
+    is_docstring = isinstance(node, ast.Expr) and isinstance(node.value, ast.Constant)
+    if isinstance(node, ast.Constant) and isinstance(node.value, str):
+        yield node.value
+    elif not (is_message or is_docstring):
+        for child in ast.iter_child_nodes(node):
+            yield from _list_literals(child)

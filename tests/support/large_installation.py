@@ -1,0 +1,74 @@
+"""A large installation, made in a moment: people do things in one group, and SQL copies it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from typing import Any, Final
+
+import sqlalchemy as sa
+from sqlmodel import AutoString
+
+from storage.db.database import Database
+from storage.db.registry import metadata
+from storage.engine.outbox import OUTBOX, TIMER
+from storage.polls.polls import POLL
+
+_KEYS_OF_OTHERS: Final = {OUTBOX.c.subject, OUTBOX.c.address, POLL.c.told_in}
+"""Columns with the key or the address of something that is copied, too."""
+_WAITS: Final = {TIMER.c.due_at, TIMER.c.held_until}
+_FOR_EVER: Final = "9999-12-31 00:00:00.000000+00:00"
+
+
+def copy(url: str, times: int, tables: Iterable[sa.Table] = metadata.sorted_tables) -> None:
+    """Copies all that is in the database. Each copy of a group has people, channels and cards of its own. Nothing is
+    due in it."""
+    database = Database(url)
+    numbers = sa.select(sa.literal(1).label("copy")).cte("numbers", recursive=True)
+    numbers = numbers.union_all(sa.select(numbers.c.copy + 1).where(numbers.c.copy < times))
+    with database.schema_change() as connection:
+        if not database.sqlite:
+            connection.execute(
+                sa.text("SET LOCAL session_replication_role = replica")
+            )  # No references are checked.
+        apart = max(_last_id(connection, table) for table in metadata.sorted_tables)
+        for table in tables:
+            values = {each.name: _copied(each, numbers.c.copy * apart) for each in table.c}
+            copied = sa.select(*values.values()).select_from(table.join(numbers, sa.true()))
+            connection.execute(sa.insert(table).from_select(list(values), copied, include_defaults=False))
+            if not database.sqlite and "id" in table.c and _is_id(table.c.id):
+                last = _last_id(connection, table)
+                connection.execute(sa.select(sa.func.setval(f'"{table.name}_id_seq"', last + 1)))
+    database.engine.dispose()
+
+
+def _last_id(connection: sa.Connection, table: sa.Table) -> int:
+    if "id" not in table.c or not _is_id(table.c.id):
+        return 0
+    return connection.execute(sa.select(sa.func.max(table.c.id))).scalar() or 0
+
+
+def _copied(column: sa.Column[Any], distance: sa.ColumnElement[int]) -> sa.ColumnElement[Any]:
+    if column in _WAITS:
+        return sa.literal_column(f"'{_FOR_EVER}'").label(column.name)
+    if _is_id(column):
+        return (column + distance).label(column.name)
+    if column in _KEYS_OF_OTHERS or _makes_unique(column):
+        return (column + "~" + sa.cast(distance, sa.String)).label(column.name)
+    return column
+
+
+def _is_id(column: sa.Column[Any]) -> bool:
+    names = (column.name, *(key.column.name for key in column.foreign_keys))
+    return isinstance(column.type, sa.Integer) and any(name == "id" or name.endswith("_id") for name in names)
+
+
+def _makes_unique(column: sa.Column[Any]) -> bool:
+    """Whether it is the last text of a unique rule without any id."""
+    rules: list[Any] = [column.table.primary_key]
+    rules += [each for each in column.table.constraints if isinstance(each, sa.UniqueConstraint)]
+    rules += [each for each in column.table.indexes if each.unique]
+    for rule in rules:
+        texts = [each for each in rule.columns if isinstance(each.type, sa.String | AutoString)]
+        if texts and texts[-1] is column and not any(map(_is_id, rule.columns)):
+            return True
+    return False

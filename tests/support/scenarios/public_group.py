@@ -1,0 +1,64 @@
+"""A group that the public reads, in mid-cycle: something is open, adopted, objected to, late, and somebody facilitates.
+What people wrote is as hostile and as long as it can be, and some of it is Arabic."""
+
+from __future__ import annotations
+
+from tests.support.harness import World
+from tests.support.snapshot import played_once
+
+HOSTILE = """<script>alert(1)</script> "><img src=x onerror=alert(1)> javascript:alert(1) &amp; {0} %s"""
+LONG = (
+    "Which of these twelve sessions should open the forum, so that people who join by phone, by radio relay or over a"
+    " shared connection can follow all of it and put questions live?"
+)
+NAME = "x" * 60
+"""A word that no page can break where it wants."""
+_TOPICS = "Access|Cables|Names|Radio|الوصول|اللغات|Youth|Trust|Costs|Law|Maps"
+
+_STORY = f"""
+ana: /group create "Programme Committee" rules:consent zone:Accra
+ana: /group set stakeholders:"government|private sector|civil society|technical community|academia|media|youth"
+ana: /member join government
+ana: /poll open "Written for the group alone" closes:"in 5 days"
+ana: /group set public:yes address:harmattan
++49
+ana: /poll amend P-1 "Changed for the group alone"
+ben: /member join "private sector"
+chi: /member join "civil society"
+dee: /member join "technical community"
+ana: /rota create facilitator every:"every 4 weeks" sure:yes
+ana: /poll open "Hold every session in four languages" text:{HOSTILE.replace('"', "'")!r} closes:"in 4 days"
+ben: /objection raise P-2 "Who pays for the other two? https://example.org/budget"
+ana: /objection answer O-1 "The common fund." changes
+ben: /objection accept O-1
+ben: /poll vote P-2 agree "for my eyes only"
+ana: /poll vote P-2 agree
+chi: /poll vote P-2 agree
+dee: /poll vote P-2 stand-aside
++120
+ben: /decision minority D-1 "بعد ذلك يجب أن يدفع شخص آخر، مثل Harmattan Fund."
+ana: /action add "اطلبوا عروضا من ثلاثة مترجمين" who:ben due:tomorrow
++72
+ana: /poll open "{LONG}" options:"{NAME}|{_TOPICS}" closes:"in 7 days"
+ben: /poll vote P-3 1
+ana: /poll open "<script>alert(1)</script> and a | bar" closes:"in 7 days"
+"""
+
+PAGES = (
+    "/harmattan", "/harmattan/polls", "/harmattan/decisions", "/harmattan/decisions?search=nothing",
+    "/harmattan/actions", "/harmattan/turns", "/harmattan/rules", "/harmattan/rules?all=yes", "/harmattan/record",
+    "/harmattan/record?fingerprint=abc", "/harmattan/P-2", "/harmattan/P-3", "/harmattan/P-4", "/harmattan/D-1",
+    "/harmattan/O-1", "/harmattan/A-1", "/harmattan/R-1", "/harmattan/T-1", "/convenor",
+)  # fmt: skip
+"""Addresses never change: each of these has to answer in all later versions."""
+
+
+@played_once
+async def tell(world: World) -> None:
+    for line in filter(None, _STORY.splitlines()):
+        if line.startswith("+"):
+            await world.passes(hours=int(line))
+            continue
+        name, _, text = line.partition(": ")
+        heard = await world.person(name).says(text)
+        assert heard.ok, f"{line}\n{heard.text}"

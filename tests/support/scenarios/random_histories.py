@@ -1,0 +1,383 @@
+"""Random three-week histories of two groups, and a record of what was promised in them.
+
+`tests/integration/test_random_histories.py` compares that record with the messages that arrived. Nothing here knows the planner.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Awaitable, Callable
+from dataclasses import dataclass, field, replace
+from datetime import UTC, datetime, time, timedelta
+from itertools import count
+from random import Random  # noqa: TID251 - seeded, so each history can be replayed
+from zoneinfo import ZoneInfo
+
+from tests.support.flaky_gateway import Faulty, away
+from tests.support.scenarios.chat_and_email import MixedWorld
+
+MINUTE, HOUR, DAY, WEEK = timedelta(minutes=1), timedelta(hours=1), timedelta(days=1), timedelta(weeks=1)
+LENGTH, TAIL = 3 * WEEK, timedelta(days=16)
+"""Things happen for three weeks. The tail lets their deadlines pass."""
+STEPS = 70
+STARTS = (
+    datetime(2026, 10, 12, tzinfo=UTC),
+    datetime(2026, 12, 1, tzinfo=UTC),
+    datetime(2027, 3, 4, tzinfo=UTC),
+)
+"""The first and the last are followed by clock changes in Europe, America and Australia."""
+ZONES = (
+    "UTC",
+    "Europe/Paris",
+    "America/Los_Angeles",
+    "America/New_York",
+    "Asia/Kolkata",
+    "Asia/Tokyo",
+    "Australia/Sydney",
+    "Africa/Nairobi",
+)
+WEEKDAYS = ("monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday")
+COORDINATORS = {"#main": "ana", "#coffee": "ben"}
+GROUP_NAMES = {"#main": "Tea", "#coffee": "Coffee"}
+MEMBERS = {
+    "#main": ("ana", "ben", "cleo", "dan", "eve", "fay"),
+    "#coffee": ("ben", "ana", "cleo", "gus", "eve"),
+}
+BY_EMAIL = ("eve", "fay")
+PEOPLE = tuple(sorted({name for names in MEMBERS.values() for name in names}))
+
+Span = tuple[datetime, datetime]
+
+
+@dataclass(frozen=True, slots=True)
+class Settings:
+    """What a person has chosen, from a given time on."""
+
+    since: datetime
+    zone: str
+    messages: str = "daily"
+    hour: int = 9
+    quiet: frozenset[int] = frozenset((5, 6))
+    is_default: bool = True
+
+
+@dataclass(slots=True)
+class Reminder:
+    """A requested reminder, and the times that its confirmations named."""
+
+    title: str
+    short_id: str
+    author: str
+    channel: str
+    to: str
+    times: list[datetime]
+    repeats: bool
+
+
+@dataclass(slots=True)
+class Task:
+    """A poll, action item or meeting that asks something of people before a deadline."""
+
+    kind: str
+    title: str
+    short_id: str
+    channel: str
+    people: tuple[str, ...]
+    created_at: datetime
+    deadline: datetime
+    is_announced: bool = False
+    """Somebody else assigned it, so it is announced when it is new."""
+    moved_at: datetime | None = None
+    done_at: dict[str, datetime] = field(default_factory=dict)
+
+
+@dataclass(slots=True)
+class History:
+    """One history. `play` makes it happen, and the other attributes record what was confirmed."""
+
+    world: MixedWorld
+    random: Random
+    zones: dict[str, str] = field(default_factory=dict)
+    settings: dict[str, list[Settings]] = field(default_factory=dict)
+    absences: dict[tuple[str, str], list[Span]] = field(default_factory=dict)
+    downtimes: list[Span] = field(default_factory=list)
+    outages: dict[bool, list[Span]] = field(default_factory=lambda: {False: [], True: []})
+    """Of the mail server under True, and of the chat under False."""
+    reminders: list[Reminder] = field(default_factory=list)
+    tasks: list[Task] = field(default_factory=list)
+    digest_times: dict[str, list[datetime]] = field(default_factory=dict)
+    script: list[str] = field(default_factory=list)
+    """What happened, for the report of a failure."""
+    start: datetime = STARTS[0]
+    _titles: count[int] = field(default_factory=lambda: count(100))
+    _failing: tuple[Faulty, datetime] | None = None
+
+    @property
+    def now(self) -> datetime:
+        return self.world.now
+
+    @property
+    def end(self) -> datetime:
+        return self.start + LENGTH + TAIL
+
+    async def play(self) -> None:
+        """Found the groups, and let random things happen."""
+        self.start = self.now
+        await self._found_groups()
+        steps: dict[Callable[[], Awaitable[None]], float] = {
+            self._set_reminder: 8,
+            self._snooze: 2,
+            self._open_poll: 6,
+            self._assign_action: 8,
+            self._schedule_meeting: 2,
+            self._respond: 22,
+            self._move_deadline: 2,
+            self._change_settings: 6,
+            self._go_away: 2,
+            self._schedule_digest: 1,
+            self._restart: 1,
+            self._switch_off: 0.7,
+            self._break_platform: 1,
+        }
+        # Half of the times are on the hour, because that is when messages are due.
+        minutes = (self.random.randrange(LENGTH // MINUTE) for _ in range(STEPS))
+        for minute in sorted(each - each % self.random.choice((1, 60)) for each in minutes):
+            await self._wait_until(self.start + minute * MINUTE)
+            (step,) = self.random.choices(list(steps), list(steps.values()))
+            await step()
+        await self._wait_until(self.end)
+
+    async def _wait_until(self, moment: datetime) -> None:
+        if self._failing is not None and self._failing[1] <= moment:
+            gateway, until = self._failing
+            await self.world.world.passes_until(max(until, self.now))
+            gateway.down = self._failing = None
+        await self.world.world.passes_until(max(moment, self.now))
+
+    async def _says(self, name: str, line: str, channel: str, *, may_fail: bool = False) -> str:
+        heard = await (self.world.tries if may_fail else self.world.says)(name, line, channel)
+        self.script.append(f"{self.now:%a %d %b %H:%M} {name} {channel}: {line} -> {heard.text[:90]!r}")
+        return heard.text if heard.ok else ""
+
+    async def _found_groups(self) -> None:
+        for channel, coordinator in COORDINATORS.items():
+            zone = self.zones[channel] = self.random.choice(ZONES)
+            await self.world.create_group(coordinator, GROUP_NAMES[channel], channel, zone)
+            self.digest_times[channel] = self._list_times(zone, {0}, time(9))
+            for name in MEMBERS[channel][1:]:
+                if name in BY_EMAIL:
+                    await self.world.invite(coordinator, name, channel)
+                else:
+                    await self._says(coordinator, f'/member add @{name} stakeholder:"government"', channel)
+                    await self._says(name, '/member declare "Nothing to declare"', channel)
+        for name in PEOPLE:
+            channels = self._list_channels(name)
+            self.settings[name] = [Settings(self.now, self.zones[channels[0]])]
+            if len(channels) > 1 or self.random.random() < 0.5:
+                await self._set_zone(name)
+            if self.random.random() < 0.4:
+                await self._change_settings(name)
+        every = f"every {self.random.choice(WEEKDAYS)} {self.random.choice((0, 9, 15))}:00"
+        await self._says("ana", f'/rota create "facilitator" "{every}"', "#main")
+
+    # Choosing
+
+    def _list_channels(self, name: str) -> list[str]:
+        return [channel for channel, names in MEMBERS.items() if name in names]
+
+    def _choose_member(self) -> tuple[str, str]:
+        channel = self.random.choice(list(MEMBERS))
+        return self.random.choice(MEMBERS[channel]), channel
+
+    def _choose_time(self, max_days: int) -> datetime:
+        """Return a time on the half hour, between two hours and some days ahead. Short notice is likely."""
+        days = self.random.choice((2, 5, max_days))
+        ahead = self.now + 2.5 * HOUR + self.random.randrange(days * 48) * 30 * MINUTE
+        return ahead.replace(minute=ahead.minute // 30 * 30)
+
+    def _list_times(self, zone: str, weekdays: set[int], at: time) -> list[datetime]:
+        today = self.now.astimezone(ZoneInfo(zone)).date()
+        days = (today + number * DAY for number in range((LENGTH + TAIL).days + 2))
+        times = (
+            datetime.combine(day, at, ZoneInfo(zone)).astimezone(UTC)
+            for day in days
+            if day.weekday() in weekdays
+        )
+        return [moment for moment in times if self.now <= moment <= self.end]
+
+    def _read_time(self, confirmation: str, name: str) -> datetime:
+        """Return the first time that a confirmation names, on its reader's clock."""
+        match = re.search(r"(\d{1,2} [A-Z][a-z]{2})(?: \d{4})?, (\d\d:\d\d)", confirmation)
+        assert match, confirmation
+        zone = ZoneInfo(self.settings[name][-1].zone)
+        candidates = (
+            datetime.strptime(f"{match[1]} {year} {match[2]}", "%d %b %Y %H:%M").replace(tzinfo=zone)
+            for year in (self.now.year, self.now.year + 1)
+        )
+        return next(moment for moment in candidates if moment > self.now).astimezone(UTC)
+
+    def _count(self, kind: str, channel: str) -> int:
+        return sum(task.kind == kind and task.channel == channel for task in self.tasks)
+
+    # Steps
+
+    async def _set_reminder(self) -> None:
+        name, channel = self._choose_member()
+        title, weekday = f"Note{next(self._titles)}", self.random.randrange(7)
+        for_group = name == COORDINATORS[channel] and self.random.random() < 0.3
+        zone = self.zones[channel] if for_group else self.settings[name][-1].zone
+        day = self.now.astimezone(ZoneInfo(zone)) + self.random.randint(1, 9) * DAY
+        at = time(self.random.choice((0, 6, 9, 14, 22)), self.random.choice((0, 30)))
+        when = self.random.choice(
+            (f"{day:%Y-%m-%d}", f"{day:%Y-%m-%d} {at:%H:%M}", f"every {WEEKDAYS[weekday]} {at:%H:%M}")
+        )
+        to = " to:group" if for_group else ""
+        text = await self._says(name, f'/reminder add "{title}" "{when}"{to}', channel, may_fail=True)
+        if text:
+            repeats = when.startswith("every")
+            times = self._list_times(zone, {weekday}, at) if repeats else [self._read_time(text, name)]
+            short_id = f"N-{1 + sum(reminder.channel == channel for reminder in self.reminders)}"
+            self.reminders.append(
+                Reminder(title, short_id, name, channel, channel if for_group else name, times, repeats)
+            )
+
+    async def _snooze(self) -> None:
+        arrived = [
+            reminder
+            for reminder in self.reminders
+            if not reminder.repeats
+            and len(self.world.list_messages(reminder.author, reminder.title)) == len(reminder.times)
+        ]
+        if arrived:
+            reminder, until = self.random.choice(arrived), self._choose_time(5)
+            line = f'/reminder snooze {reminder.short_id} "{until:%Y-%m-%dT%H:%MZ}"'
+            await self._says(reminder.author, line, reminder.channel)
+            reminder.times.append(until)
+
+    async def _open_poll(self) -> None:
+        channel = self.random.choice(list(MEMBERS))
+        title, closes = f"Poll{next(self._titles)}", self._choose_time(12)
+        await self._says(
+            COORDINATORS[channel], f'/poll open "{title}?" closes:"{closes:%Y-%m-%dT%H:%MZ}"', channel
+        )
+        short_id = f"P-{self._count('poll', channel) + 1}"
+        self.tasks.append(Task("poll", title, short_id, channel, MEMBERS[channel], self.now, closes))
+
+    async def _assign_action(self) -> None:
+        name, channel = self._choose_member()
+        title, due, by = f"Action{next(self._titles)}", self._choose_time(14), COORDINATORS[channel]
+        await self._says(by, f'/action add "{title}" who:@{name} due:"{due:%Y-%m-%dT%H:%MZ}"', channel)
+        short_id = f"A-{self._count('action', channel) + 1}"
+        self.tasks.append(
+            Task("action", title, short_id, channel, (name,), self.now, due, is_announced=name != by)
+        )
+
+    async def _schedule_meeting(self) -> None:
+        channel = self.random.choice(list(MEMBERS))
+        title, starts = f"Meeting{next(self._titles)}", self._choose_time(14)
+        await self._says(COORDINATORS[channel], f'/meet "{title}" "{starts:%Y-%m-%dT%H:%MZ}"', channel)
+        short_id = f"M-{self._count('meeting', channel) + 1}"
+        self.tasks.append(Task("meeting", title, short_id, channel, MEMBERS[channel], self.now, starts))
+
+    async def _respond(self) -> None:
+        """Somebody votes, finishes an action item or sends apologies."""
+        pending = [
+            (task, name)
+            for task in self.tasks
+            for name in task.people
+            if name not in task.done_at and (task.kind == "action" or self.now + HOUR < task.deadline)
+        ]
+        if pending:
+            task, name = self.random.choice(pending)
+            line = {
+                "poll": "/poll vote {} yes",
+                "action": "/action done {}",
+                "meeting": "/meeting come {} cannot",
+            }
+            if await self._says(name, line[task.kind].format(task.short_id), task.channel, may_fail=True):
+                task.done_at[name] = self.now
+
+    async def _move_deadline(self) -> None:
+        movable = [
+            task
+            for task in self.tasks
+            if task.kind != "meeting" and self.now < task.deadline and not task.moved_at
+        ]
+        if movable:
+            task = self.random.choice(movable)
+            if task.kind == "poll":
+                name, to = COORDINATORS[task.channel], task.deadline + self.random.randint(1, 3) * DAY
+                line = f'/poll extend {task.short_id} until:"{to:%Y-%m-%dT%H:%MZ}" reason:"More time"'
+            else:
+                name, to = task.people[0], self._choose_time(10)
+                line = f'/action due {task.short_id} when:"{to:%Y-%m-%dT%H:%MZ}"'
+            if not task.done_at.get(name) and await self._says(name, line, task.channel, may_fail=True):
+                task.deadline, task.moved_at = to, self.now
+
+    async def _set_zone(self, name: str) -> None:
+        zone = self.random.choice(ZONES)
+        if await self._says(name, f'/settings zone:"{zone}"', self._list_channels(name)[0], may_fail=True):
+            self.settings[name].append(replace(self.settings[name][-1], since=self.now, zone=zone))
+
+    async def _change_settings(self, name: str = "") -> None:
+        name = name or self.random.choice(PEOPLE)
+        new = replace(self.settings[name][-1], since=self.now, is_default=False)
+        match self.random.choice(("messages", "messages", "at", "quiet", "zone")):
+            case "messages":
+                new = replace(
+                    new, messages=self.random.choice(("daily", "daily", "weekly", "weekly", "channel"))
+                )
+                line = f"messages:{new.messages}"
+            case "at":
+                new = replace(new, hour=self.random.choice((7, 8, 9, 10, 12, 18)))
+                line = f"at:{new.hour}:00"
+            case "quiet":
+                new = replace(
+                    new, quiet=frozenset(self.random.sample(range(7), self.random.choice((1, 2, 3, 6))))
+                )
+                line = f'quiet:"{", ".join(WEEKDAYS[day] for day in sorted(new.quiet))}"'
+            case _:
+                await self._set_zone(name)
+                return
+        if await self._says(name, f"/settings {line}", self._list_channels(name)[0], may_fail=True):
+            self.settings[name].append(new)
+
+    async def _go_away(self) -> None:
+        name, channel = self._choose_member()
+        spans = self.absences.setdefault((name, channel), [])
+        since, until = self.now + self.random.choice((0, 0, 2)) * DAY, self._choose_time(8) + 2 * DAY
+        line = f'/away since:"{since:%Y-%m-%dT%H:%MZ}" until:"{until:%Y-%m-%dT%H:%MZ}"'
+        if all(end < self.now for _, end in spans) and await self._says(name, line, channel, may_fail=True):
+            spans.append((since, until))
+
+    async def _schedule_digest(self) -> None:
+        channel, weekday = self.random.choice(list(MEMBERS)), self.random.randrange(7)
+        at, is_daily = time(self.random.choice((6, 9, 17))), self.random.random() < 0.3
+        line = f'/digest schedule "every {"day" if is_daily else WEEKDAYS[weekday]} {at:%H:%M}"'
+        if self.now.astimezone(ZoneInfo(self.zones[channel])).time() != at and await self._says(
+            COORDINATORS[channel], line, channel, may_fail=True
+        ):
+            past = [moment for moment in self.digest_times[channel] if moment <= self.now]
+            weekdays = set(range(7)) if is_daily else {weekday}
+            self.digest_times[channel] = past + self._list_times(self.zones[channel], weekdays, at)
+
+    async def _restart(self) -> None:
+        await self.world.switch_off(timedelta(0))
+
+    async def _switch_off(self) -> None:
+        if self._failing is None:
+            since = self.now
+            await self.world.switch_off(self.random.choice((1, 5, 20, 60)) * HOUR)
+            self.downtimes.append((since, self.now))
+            self.script.append(f"{since:%a %d %b %H:%M} switched off until {self.now:%a %d %b %H:%M}")
+
+    async def _break_platform(self) -> None:
+        if self._failing is None:
+            is_mail, until = self.random.random() < 0.4, self.now + self.random.choice((1, 8, 24)) * HOUR
+            gateway = self.world.mail if is_mail else self.world.chat
+            gateway.down, self._failing = away(), (gateway, until)
+            # The next attempt comes at most five minutes after the end.
+            self.outages[is_mail].append((self.now, until + 6 * MINUTE))
+            self.script.append(
+                f"{self.now:%a %d %b %H:%M} {'mail' if is_mail else 'chat'} down until {until:%a %d %b %H:%M}"
+            )
